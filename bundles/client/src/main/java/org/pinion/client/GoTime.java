@@ -15,12 +15,10 @@ package org.pinion.client;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import org.pinion.json.Rfc3339;
-import org.pinion.spi.config.GoDuration;
 
-/** Times and durations in the text forms of the reference's language. Pure. */
+/** Times in the text forms of the reference's language. Pure. */
 public final class GoTime {
     private static final long MINUTE = 60;
     private static final long HOUR = 60 * MINUTE;
@@ -31,29 +29,10 @@ public final class GoTime {
 
     private GoTime() {}
 
-    /** RFC 3339 with up to nine fractional digits, trailing zeros removed. */
-    public static String format(Instant when, ZoneOffset offset) {
-        return Rfc3339.format(when, offset);
-    }
-
     /** {@code YYYY-MM-DD hh:mm:ss}. */
     static String plain(Instant when, ZoneOffset offset) {
-        StringBuilder out = new StringBuilder(19);
-        LocalDateTime time = LocalDateTime.ofEpochSecond(when.getEpochSecond(), 0, offset);
-        padded(out, time.getYear(), 4).append('-');
-        padded(out, time.getMonthValue(), 2).append('-');
-        padded(out, time.getDayOfMonth(), 2).append(' ');
-        padded(out, time.getHour(), 2).append(':');
-        padded(out, time.getMinute(), 2).append(':');
-        return padded(out, time.getSecond(), 2).toString();
-    }
-
-    private static StringBuilder padded(StringBuilder out, int value, int digits) {
-        String text = Integer.toString(value);
-        for (int i = text.length(); i < digits; i++) {
-            out.append('0');
-        }
-        return out.append(text);
+        String text = Rfc3339.format(when, offset);
+        return text.substring(0, text.indexOf(':') + ":mm:ss".length()).replace('T', ' ');
     }
 
     /** How far {@code when} is from {@code now} in words: {@code 18 seconds from now}, {@code 2 days ago}. */
@@ -96,18 +75,5 @@ public final class GoTime {
 
     private static String count(long number, String unit) {
         return number + " " + unit + (number == 1 ? "" : "s");
-    }
-
-    /**
-     * Reads a duration such as {@code 1h30m}, {@code -1.5s} or {@code 0}.
-     *
-     * @throws IllegalArgumentException if it is none or passes 292 years
-     */
-    public static Duration duration(String text) {
-        try {
-            return GoDuration.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not a duration with units such as 1h30m or 10s: \"" + text + "\"", e);
-        }
     }
 }

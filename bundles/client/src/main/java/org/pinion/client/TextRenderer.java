@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.TextTable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.Rfc3339;
 import org.pinion.spi.Alert;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.IpfsId;
@@ -36,11 +38,11 @@ import org.pinion.spi.RepoGc;
 import org.pinion.spi.capacity.FetchProgress;
 import org.pinion.spi.capacity.PinSize;
 import org.pinion.spi.capacity.Sized;
+import org.pinion.spi.config.internal.ByteSize;
 import org.pinion.spi.health.ClusterProblem;
 
 /** The text layouts of ctl, character by character those of the reference. Results end in a line break. */
 public final class TextRenderer {
-    private static final String[] BYTE_UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
     private static final int PEERNAME_COLUMNS = 20;
     private static final int GC_NAME_COLUMNS = 15;
     private static final int PROTOCOL_COLUMNS = 25;
@@ -110,14 +112,16 @@ public final class TextRenderer {
 
     /** A size such as {@code 1.5 GB}, {@code about 1.5 GB} or {@code unknown}. */
     public static String size(@Nullable PinSize size) {
-        return size == null ? "unknown" : (size.estimated() ? "about " : "") + bytes(size.bytes());
+        return size == null ? "unknown" : (size.estimated() ? "about " : "") + ByteSize.format(size.bytes());
     }
 
     /** Progress such as {@code 30 MB} or {@code 30 MB of 1.5 GB (2%)}. */
     public static String progress(FetchProgress fetch) {
         long total = fetch.totalBytes();
-        return bytes(fetch.bytes())
-                + (total <= 0 ? "" : " of " + bytes(total) + " (" + (long) (100.0 * fetch.bytes() / total) + "%)");
+        return ByteSize.format(fetch.bytes())
+                + (total <= 0
+                        ? ""
+                        : " of " + ByteSize.format(total) + " (" + (long) (100.0 * fetch.bytes() / total) + "%)");
     }
 
     private String status(GlobalPinInfo info, String size, Map<PeerId, FetchProgress> progress) {
@@ -136,7 +140,7 @@ public final class TextRenderer {
     private void peerStatus(StringBuilder out, Map.Entry<PeerId, PeerPinStatus> entry, @Nullable FetchProgress fetch) {
         PeerPinStatus status = entry.getValue();
         String name = status.peername().isEmpty() ? entry.getKey().toString() : status.peername();
-        out.append("    > ").append(padded(name, PEERNAME_COLUMNS)).append(" : ");
+        out.append("    > ").append(TextTable.pad(name, PEERNAME_COLUMNS)).append(" : ");
         out.append(status.status().text().toUpperCase(Locale.ROOT));
         if (!status.error().isEmpty()) {
             out.append(": ").append(status.error());
@@ -151,7 +155,7 @@ public final class TextRenderer {
     }
 
     private String rfc3339(@Nullable Instant when) {
-        return when == null ? "0001-01-01T00:00:00Z" : GoTime.format(when, offsets.of(when));
+        return when == null ? "0001-01-01T00:00:00Z" : Rfc3339.format(when, offsets.of(when));
     }
 
     /** A pin: ten fields in one line. */
@@ -190,8 +194,9 @@ public final class TextRenderer {
 
     /** A metric in one line. */
     public static String metric(Metric metric, Instant now) {
-        String value =
-                metric.name().equals("freespace") && metric.weight() > 0 ? bytes(metric.weight()) : metric.value();
+        String value = metric.name().equals("freespace") && metric.weight() > 0
+                ? ByteSize.format(metric.weight())
+                : metric.value();
         return metric.peer() + " | " + metric.name() + ": " + value + " | Expires in: "
                 + GoTime.relative(ofNanos(metric.expireUnixNanos()), now) + "\n";
     }
@@ -229,7 +234,7 @@ public final class TextRenderer {
 
     private static void collected(StringBuilder out, RepoGc result) {
         String name = result.peername().isEmpty() ? result.peer().toString() : result.peername();
-        out.append(padded(name, GC_NAME_COLUMNS));
+        out.append(TextTable.pad(name, GC_NAME_COLUMNS));
         if (!result.error().isEmpty()) {
             out.append(" | ERROR: ").append(result.error());
         }
@@ -250,8 +255,8 @@ public final class TextRenderer {
         all.forEach((protocol, of) -> {
             out.append(" ".repeat(Math.max(0, PROTOCOL_COLUMNS - protocol.length())))
                     .append(protocol);
-            out.append(": In: ").append(aligned(bytes(of.totalIn())));
-            out.append(". Out: ").append(aligned(bytes(of.totalOut())));
+            out.append(": In: ").append(aligned(ByteSize.format(of.totalIn())));
+            out.append(". Out: ").append(aligned(ByteSize.format(of.totalOut())));
             out.append(String.format(Locale.ROOT, ". RateIn: %.2fB/s. RateOut: %.2fB/s\n", of.rateIn(), of.rateOut()));
         });
         return out.toString();
@@ -275,29 +280,8 @@ public final class TextRenderer {
         return out.toString();
     }
 
-    /** Bytes in decimal units: {@code 7 B}, {@code 9.8 GB}, {@code 83 MB}. */
-    public static String bytes(long count) {
-        if (count < 10) {
-            return count + " B";
-        }
-        int unit = 0;
-        double value = count;
-        while (value >= 1000 && unit < BYTE_UNITS.length - 1) {
-            value /= 1000;
-            unit++;
-        }
-        double rounded = Math.floor(value * 10 + 0.5) / 10;
-        String text = rounded < 10 ? String.format(Locale.ROOT, "%.1f", rounded) : Long.toString(Math.round(rounded));
-        return text + " " + BYTE_UNITS[unit];
-    }
-
     static Instant ofNanos(long unixNanos) {
         return Instant.ofEpochSecond(
                 Math.floorDiv(unixNanos, 1_000_000_000L), Math.floorMod(unixNanos, 1_000_000_000L));
-    }
-
-    private static String padded(String text, int columns) {
-        int missing = columns - text.codePointCount(0, text.length());
-        return missing <= 0 ? text : text + " ".repeat(missing);
     }
 }

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.Rfc3339;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
@@ -34,6 +35,8 @@ import org.pinion.spi.PeerInfo;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.config.GoDuration;
+import org.pinion.spi.config.internal.ByteSize;
 
 class RenderersTest {
     private static final String CID = "QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N";
@@ -125,11 +128,11 @@ class RenderersTest {
 
     @Test
     void writesBytesAndDistancesInWords() {
-        assertThat(TextRenderer.bytes(7)).isEqualTo("7 B");
-        assertThat(TextRenderer.bytes(999)).isEqualTo("999 B");
-        assertThat(TextRenderer.bytes(9_840_000_000L)).isEqualTo("9.8 GB");
-        assertThat(TextRenderer.bytes(82_854_982)).isEqualTo("83 MB");
-        assertThat(TextRenderer.bytes(9_990)).isEqualTo("10 kB");
+        assertThat(ByteSize.format(7)).isEqualTo("7 B");
+        assertThat(ByteSize.format(999)).isEqualTo("999 B");
+        assertThat(ByteSize.format(9_840_000_000L)).isEqualTo("9.8 GB");
+        assertThat(ByteSize.format(82_854_982)).isEqualTo("83 MB");
+        assertThat(ByteSize.format(9_990)).isEqualTo("10 kB");
         assertThat(GoTime.relative(NOW.plusMillis(500), NOW)).isEqualTo("now");
         assertThat(GoTime.relative(NOW.plusSeconds(1), NOW)).isEqualTo("1 second from now");
         assertThat(GoTime.relative(NOW.plusMillis(18_900), NOW)).isEqualTo("18 seconds from now");
@@ -147,11 +150,11 @@ class RenderersTest {
 
     @Test
     void readsAndWritesTheTextsOfTheReferencesLanguage() {
-        assertThat(GoTime.format(NOW.plusNanos(120), ZoneOffset.ofHours(1)))
+        assertThat(Rfc3339.format(NOW.plusNanos(120), ZoneOffset.ofHours(1)))
                 .isEqualTo("2026-11-22T15:30:58.00000012+01:00");
-        assertThat(GoTime.duration("1h30m")).isEqualTo(Duration.ofMinutes(90));
-        assertThat(GoTime.duration("1.5s")).isEqualTo(Duration.ofMillis(1500));
-        assertThatThrownBy(() -> GoTime.duration("5")).hasMessageContaining("not a duration");
+        assertThat(GoDuration.parse("1h30m")).isEqualTo(Duration.ofMinutes(90));
+        assertThat(GoDuration.parse("1.5s")).isEqualTo(Duration.ofMillis(1500));
+        assertThatThrownBy(() -> GoDuration.parse("5")).hasMessageContaining("invalid duration");
     }
 
     @Test

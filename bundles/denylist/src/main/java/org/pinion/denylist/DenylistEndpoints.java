@@ -82,7 +82,6 @@ final class DenylistEndpoints {
                                         an /ipns/ name does not block the CID that it leads to, and does not stop bitswap.
                                         Blocked content gets no new replica when a holder is lost. Followers do not receive these rules.
                                         """)
-                                .alias("block add")
                                 .example("{} --reason phishing /ipns/bad.example.org", "blocks a site")
                                 .shownAs("{message}"))
                         .jsonOf(DenylistEndpoints::add),
@@ -91,7 +90,6 @@ final class DenylistEndpoints {
                         .parameters(given)
                         .response(message)
                         .command(EndpointCommand.of("denylist rm", "rule")
-                                .alias("block rm")
                                 .example("{} /ipns/bad.example.org", "unblocks a site")
                                 .shownAs("{message}"))
                         .jsonOf(DenylistEndpoints::remove),
@@ -99,7 +97,6 @@ final class DenylistEndpoints {
                         .tag("denylist")
                         .response(Documents.lines(DenylistRule.class))
                         .command(EndpointCommand.of("denylist ls")
-                                .alias("block ls")
                                 .example("{}", "shows what is blocked, and why")
                                 .column("RULE", "rule")
                                 .column("ADDED", "added")
@@ -117,7 +114,6 @@ final class DenylistEndpoints {
                                 .asRequired())
                         .response(Documents.json(DenylistCheck.class))
                         .command(EndpointCommand.of("denylist check", "path")
-                                .alias("block check")
                                 .example("{} /ipns/bad.example.org", "shows whether a site is blocked")
                                 .shownAs("{message}"))
                         .jsonOf(DenylistEndpoints::check),
@@ -125,7 +121,6 @@ final class DenylistEndpoints {
                         .tag("denylist")
                         .response(Documents.lines(DenylistStatus.class))
                         .command(EndpointCommand.of("denylist status")
-                                .alias("block status")
                                 .example("{}", "shows whether every list was loaded")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.status()));

@@ -152,7 +152,6 @@ public final class Invitations implements EndpointProvider {
                                 "The ID from the list of invitations"))
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("invitations rm", "id")
-                                .alias("invitations revoke")
                                 .example("{} 3f9a1c07", "revokes the invitation with that ID")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.revoke(call.text("id"))));

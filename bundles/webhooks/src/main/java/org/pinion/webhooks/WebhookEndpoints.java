@@ -90,7 +90,6 @@ final class WebhookEndpoints {
                                         A cluster can have 16 webhooks. To change a URL or a secret without a gap, add a second webhook and \
                                         then remove the first.
                                         """)
-                                .alias("webhooks add")
                                 .example("{} ci https://ci.example.org/hooks/ipfs", "sends all events to that URL")
                                 .shownAs("{secret}"))
                         .jsonOf((self, call) -> self.add(

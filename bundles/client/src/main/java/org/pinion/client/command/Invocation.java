@@ -19,7 +19,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
-import org.pinion.client.GoTime;
+import org.pinion.spi.config.GoDuration;
 
 /** One run of a command: what its words say, and the time. For one thread. */
 @ConsumerType
@@ -92,6 +92,6 @@ public abstract class Invocation {
 
     /** The value of an option that takes a duration. */
     public final Duration duration(String name) {
-        return GoTime.duration(option(name));
+        return GoDuration.parse(option(name));
     }
 }

@@ -15,19 +15,20 @@ package org.pinion.client.command;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.pinion.client.GoTime;
+import java.util.function.Consumer;
+import org.pinion.spi.config.GoDuration;
 
 /**
  * One option of a command. One dash before a name and two are the same. Any thread.
  *
- * @param names all spellings without dashes; of those that are not hidden, the long one is first
+ * @param names all spellings without dashes; the long one that the help shows is first
  * @param kind what its value is
  * @param otherwise the default
  * @param description for the help
  * @param words what it can be, for completion; empty = too many to list. Only a {@link Kind#CHOICE} is checked against
  *     them: what else a text may be is known to who reads it
  * @param format what its value names, such as {@code peer}, for completion; may be empty
- * @param hidden those of the names that keep working, but that the help leaves out
+ * @param hidden those of the names that the help leaves out, such as the spellings of IPFS Cluster
  */
 public record Option(
         List<String> names,
@@ -60,20 +61,9 @@ public record Option(
         hidden = List.copyOf(hidden);
     }
 
-    /** An option without hidden spellings. */
-    public Option(
-            List<String> names, Kind kind, String otherwise, String description, List<String> words, String format) {
-        this(names, kind, otherwise, description, words, format, List.of());
-    }
-
-    /** An option without a format. */
-    public Option(List<String> names, Kind kind, String otherwise, String description, List<String> words) {
-        this(names, kind, otherwise, description, words, "");
-    }
-
     /** An option that can be too much to be listed. */
     public Option(List<String> names, Kind kind, String otherwise, String description) {
-        this(names, kind, otherwise, description, List.of());
+        this(names, kind, otherwise, description, List.of(), "", List.of());
     }
 
     /** An option without a value; off unless given. */
@@ -103,12 +93,24 @@ public record Option(
 
     /** An option that is one of some words, or not given. */
     public static Option choice(List<String> words, String description, String... names) {
-        return new Option(List.of(names), Kind.CHOICE, "", description, words);
+        return new Option(List.of(names), Kind.CHOICE, "", description).such(words);
     }
 
     /** The same with words for completion. */
     public Option such(List<String> some) {
         return new Option(names, kind, otherwise, description, some, format, hidden);
+    }
+
+    /** The same option, whose value names something else. */
+    public Option withFormat(String other) {
+        return new Option(names, kind, otherwise, description, words, other, hidden);
+    }
+
+    /** The same option without some of its spellings. */
+    public Option without(List<String> spellings) {
+        List<String> left = new ArrayList<>(names);
+        left.removeAll(spellings);
+        return new Option(left, kind, otherwise, description, words, format, hidden);
     }
 
     /** The same option with more spellings, which the help leaves out. */
@@ -120,22 +122,8 @@ public record Option(
         return new Option(all, kind, otherwise, description, words, format, unlisted);
     }
 
-    /** The same option, which had another long name before. The help leaves that name and the further spellings out. */
-    public Option formerly(String name, String... spellings) {
-        List<String> all = new ArrayList<>(names);
-        all.add(0, name);
-        List<String> unlisted = new ArrayList<>(hidden);
-        unlisted.add(name);
-        return new Option(all, kind, otherwise, description, words, format, unlisted).alsoSpelled(spellings);
-    }
-
     /** How it is called in the help and in messages. */
     public String name() {
-        for (String name : names) {
-            if (!hidden.contains(name)) {
-                return name;
-            }
-        }
         return names.get(0);
     }
 
@@ -146,13 +134,10 @@ public record Option(
 
     /** The spellings that are shown: one dash for a letter, two for a word. */
     public List<String> dashed() {
-        List<String> all = new ArrayList<>();
-        for (String name : names) {
-            if (!hidden.contains(name)) {
-                all.add(withDashes(name));
-            }
-        }
-        return all;
+        return names.stream()
+                .filter(name -> !hidden.contains(name))
+                .map(Option::withDashes)
+                .toList();
     }
 
     /** The hidden spellings with their dashes. */
@@ -164,46 +149,33 @@ public record Option(
         return (name.length() == 1 ? "-" : "--") + name;
     }
 
-    /** The option as an error names it: a user of a hidden spelling may not know the current name. */
-    Option asTyped(String spelling) {
-        return hidden.contains(spelling) ? new Option(names, kind, otherwise, description, words, format) : this;
-    }
-
-    /** The value in its usual form; wrong ones are told even where the option has no effect. */
-    String checked(String value, UsageErrors errors) {
-        switch (kind) {
-            case FLAG -> {
-                return truth(value, errors);
-            }
-            case NUMBER -> {
-                try {
-                    Integer.parseInt(value);
-                } catch (NumberFormatException e) {
-                    throw errors.invalid(this, value, "not a whole number");
-                }
-            }
-            case DURATION -> {
-                try {
-                    GoTime.duration(value);
-                } catch (IllegalArgumentException e) {
-                    throw errors.invalid(this, value, "not a duration with units, such as 1h30m or 10s");
-                }
-            }
+    /** The value in its usual form. A wrong one is refused even where the option has no effect. */
+    String checked(String value) {
+        return switch (kind) {
+            case FLAG ->
+                switch (value) {
+                    case "1", "t", "T", "true", "True", "TRUE" -> "true";
+                    case "0", "f", "F", "false", "False", "FALSE" -> "false";
+                    default -> throw new IllegalArgumentException("neither true nor false");
+                };
+            case NUMBER -> parsed(value, Integer::parseInt, "not a whole number");
+            case DURATION -> parsed(value, GoDuration::parse, "not a duration with units, such as 1h30m or 10s");
             case CHOICE -> {
                 if (!value.isEmpty() && !words.contains(value)) {
-                    throw errors.invalid(this, value, "one of " + words);
+                    throw new IllegalArgumentException("one of " + words);
                 }
+                yield value;
             }
-            case TEXT, TEXTS -> {}
-        }
-        return value;
+            case TEXT, TEXTS -> value;
+        };
     }
 
-    private String truth(String value, UsageErrors errors) {
-        return switch (value) {
-            case "1", "t", "T", "true", "True", "TRUE" -> "true";
-            case "0", "f", "F", "false", "False", "FALSE" -> "false";
-            default -> throw errors.invalid(this, value, "neither true nor false");
-        };
+    private static String parsed(String value, Consumer<String> parser, String why) {
+        try {
+            parser.accept(value);
+            return value;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(why, e);
+        }
     }
 }

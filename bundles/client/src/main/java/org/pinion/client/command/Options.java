@@ -154,7 +154,13 @@ public final class Options {
         } else {
             throw errors.noValue(word, name(word));
         }
-        give(option, option.asTyped(name(word)).checked(value, errors));
+        try {
+            give(option, option.checked(value));
+        } catch (IllegalArgumentException e) {
+            // A user of a hidden spelling may not know the name that the help shows.
+            String name = option.hidden().contains(name(word)) ? name(word) : option.name();
+            throw errors.invalid(name, value, String.valueOf(e.getMessage()));
+        }
         return next;
     }
 

@@ -34,6 +34,6 @@ public interface UsageErrors {
      */
     RuntimeException noValue(String word, String name);
 
-    /** The option does not take this value. */
-    RuntimeException invalid(Option option, String value, String why);
+    /** The option of that name does not take this value. */
+    RuntimeException invalid(String name, String value, String why);
 }

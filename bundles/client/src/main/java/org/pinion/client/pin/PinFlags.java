@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
-import org.pinion.client.GoTime;
 import org.pinion.client.command.Invocation;
 import org.pinion.client.command.Option;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.placement.PlacementRules;
 
 /** The options of commands that make a pin, by pinning or adding. Any thread. */
@@ -60,7 +60,7 @@ public final class PinFlags {
 
     private static Option copies(String... names) {
         return Option.number("0", "number of copies; unless 0, it sets both --min-copies and --max-copies", names)
-                .formerly("replication");
+                .alsoSpelled("replication");
     }
 
     /** How many copies there shall be. */
@@ -70,9 +70,9 @@ public final class PinFlags {
                                 "0",
                                 "fewest copies to accept; -1 means every peer, 0 the cluster's default",
                                 "min-copies")
-                        .formerly("replication-min", "rmin"),
+                        .alsoSpelled("replication-min", "rmin"),
                 Option.number("0", "copies to aim for; -1 means every peer, 0 the cluster's default", "max-copies")
-                        .formerly("replication-max", "rmax"));
+                        .alsoSpelled("replication-max", "rmax"));
     }
 
     /**
@@ -93,14 +93,13 @@ public final class PinFlags {
 
     /** What the options of both lists say; fails as the invocation wants it if they cannot be used. */
     public static PinOptions.Builder read(Invocation call, PeerReader reader) {
-        // A program may declare these options itself, and then it has only their former names.
         PinOptions.Builder options = PinOptions.builder()
                 .name(call.option("name"))
-                .replication(call.number("replication-min"), call.number("replication-max"))
+                .replication(call.number("min-copies"), call.number("max-copies"))
                 .metadata(metadata(call))
                 .userAllocations(allocations(call, reader));
-        if (call.given("replication") && call.number("replication") != 0) {
-            options.replication(call.number("replication"), call.number("replication"));
+        if (call.given("copies") && call.number("copies") != 0) {
+            options.replication(call.number("copies"), call.number("copies"));
         }
         expiry(call, options);
         return options;
@@ -113,7 +112,7 @@ public final class PinFlags {
             return;
         }
         try {
-            options.expireAt(call.now().plus(GoTime.duration(text)));
+            options.expireAt(call.now().plus(GoDuration.parse(text)));
         } catch (IllegalArgumentException e) {
             throw call.unusable("expire-in", e.getMessage());
         }

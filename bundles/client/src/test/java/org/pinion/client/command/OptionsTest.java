@@ -41,8 +41,8 @@ class OptionsTest {
         }
 
         @Override
-        public RuntimeException invalid(Option option, String value, String why) {
-            return new IllegalStateException("invalid " + option.name() + "=" + value + ": " + why);
+        public RuntimeException invalid(String name, String value, String why) {
+            return new IllegalStateException("invalid " + name + "=" + value + ": " + why);
         }
     };
 

@@ -83,7 +83,7 @@ class PinFlagsTest {
         }
 
         @Override
-        public RuntimeException invalid(Option option, String value, String why) {
+        public RuntimeException invalid(String name, String value, String why) {
             return new IllegalStateException(value);
         }
     }

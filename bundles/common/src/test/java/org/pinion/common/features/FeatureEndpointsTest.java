@@ -22,7 +22,7 @@ class FeatureEndpointsTest {
     void aPathOrACommandLeadsToItsOptionalFeature() {
         assertThat(FeatureEndpoints.ofPath("/trash/restore")).contains("pinion-maintenance-trash");
         assertThat(FeatureEndpoints.ofCommand("peers drain")).contains("pinion-maintenance-repair");
-        assertThat(FeatureEndpoints.ofCommand("quota-ls")).contains("pinion-access-requests");
+        assertThat(FeatureEndpoints.ofCommand("quotas-ls")).contains("pinion-access-requests");
         assertThat(FeatureEndpoints.ofPath("/guards")).isEmpty();
     }
 

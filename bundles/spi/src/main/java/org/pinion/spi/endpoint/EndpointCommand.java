@@ -29,7 +29,7 @@ import org.pinion.spi.PluginApi;
  * @param template one line with fields in braces, such as <code>{name} has {count} pins</code>; may be empty
  * @param description paragraphs that follow the summary in the help; may be empty
  * @param examples for the help; the first is the most usual
- * @param aliases other words that run the command, such as earlier spellings; help and completion do not show them
+ * @param aliases other words that run the command, such as a short form; help and completion do not show them
  */
 @PluginApi
 public record EndpointCommand(

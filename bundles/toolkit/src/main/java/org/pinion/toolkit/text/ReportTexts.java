@@ -13,17 +13,14 @@
  */
 package org.pinion.toolkit.text;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pinion.common.TextTable;
 
 /** Counts, sizes and tables as the commands and log lines of maintenance show them. Pure. */
 public final class ReportTexts {
-    private static final String COLUMN_GAP = "  ";
-
     private ReportTexts() {}
 
     /** A number with a noun whose plural ends in "s", such as "1 pin" or "2 pins". */
@@ -59,19 +56,6 @@ public final class ReportTexts {
     /** One line for each row, with the columns aligned. Each row has as many cells as there are titles. */
     public static List<String> table(List<String> titles, Stream<List<String>> body) {
         List<List<String>> rows = Stream.concat(Stream.of(titles), body).toList();
-        int[] widths = new int[titles.size()];
-        rows.forEach(row ->
-                Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
-        List<String> lines = new ArrayList<>();
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int i = 0; i < widths.length; i++) {
-                line.append(row.get(i))
-                        .append(" ".repeat(widths[i] - row.get(i).length()))
-                        .append(COLUMN_GAP);
-            }
-            lines.add(line.toString().stripTrailing());
-        }
-        return lines;
+        return TextTable.align(rows, 2, 0).stream().map(String::stripTrailing).toList();
     }
 }

@@ -105,7 +105,7 @@ class AuditAndWebhooksTest {
     @Order(1)
     void aPinIsReportedAndEveryChangeIsInTheLogOnceWithoutSecrets() throws Exception {
         String secret =
-                first.ctl("webhooks", "add", "ci", url()).expectSuccess().strip();
+                first.ctl("webhooks", "create", "ci", url()).expectSuccess().strip();
         assertThat(secret).matches("whsec_\\S+");
         assertThat(second.post("/pins/" + EMPTY_BLOCK).status()).isEqualTo(200);
         await(

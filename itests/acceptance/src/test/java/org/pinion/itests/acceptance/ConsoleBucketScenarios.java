@@ -163,12 +163,12 @@ final class ConsoleBucketScenarios {
             assertThatThrownBy(() -> other.buckets().removeFolder(bucket, "rest/"))
                     .hasMessageContaining("may not use the bucket");
         }
-        peer.ctl("quota", "set", "ada", "--bytes", "1").expectSuccess();
+        peer.ctl("quotas", "set", "ada", "--bytes", "1").expectSuccess();
         try {
             assertThatThrownBy(() -> buckets.upload(bucket, "new", "", text("too much"), false))
                     .hasMessageContaining("quota");
         } finally {
-            peer.ctl("quota", "rm", "ada").expectSuccess();
+            peer.ctl("quotas", "rm", "ada").expectSuccess();
         }
     }
 

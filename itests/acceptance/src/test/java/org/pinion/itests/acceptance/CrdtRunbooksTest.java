@@ -185,14 +185,14 @@ class CrdtRunbooksTest {
             NodeContent version = NodeContent.add(a, text, "--no-pin");
             versions.add(version);
             dns.dnsLink("mirror.example.org", "/ipfs/" + version.cid()).start();
-            b.ctl("pin", "follow", "--keep", "1", "/ipns/mirror.example.org").expectSuccess();
+            b.ctl("follows", "add", "--keep", "1", "/ipns/mirror.example.org").expectSuccess();
             await(
                     version + " is current",
-                    () -> b.ctl("pin", "following").expectSuccess().contains(version.cid()) ? "" : "not yet");
+                    () -> b.ctl("follows", "ls").expectSuccess().contains(version.cid()) ? "" : "not yet");
         }
 
         awaitUnpinned(versions.get(0));
-        a.ctl("pin", "unfollow", "/ipns/mirror.example.org").expectSuccess();
+        a.ctl("follows", "rm", "/ipns/mirror.example.org").expectSuccess();
         awaitUnpinned(versions.get(1));
     }
 
@@ -297,38 +297,38 @@ class CrdtRunbooksTest {
         Keyrings.awaitReports(a, 3);
         String exclude = "--exclude=" + c.id();
 
-        assertThat(a.ctl("secret", "switch").out()).contains("secrets create");
+        assertThat(a.ctl("secrets", "switch").out()).contains("secrets create");
         // The peer whose secret is a variable takes part too. Before a switch, "remove" cancels the rotation.
-        a.ctl("secret", "add").expectSuccess();
+        a.ctl("secrets", "create").expectSuccess();
         assertThat(c.folder().resolve("pinion/cluster-secret.json"))
                 .content()
                 .contains(Keyrings.stored(a).path("next_secret").asText());
-        a.ctl("secret", "remove").expectSuccess();
+        a.ctl("secrets", "rm").expectSuccess();
         assertThat(Keyrings.stored(a).has("next_secret")).isFalse();
 
-        String report = a.ctl("secret", "add", exclude).expectSuccess();
+        String report = a.ctl("secrets", "create", exclude).expectSuccess();
         String next = Keyrings.stored(b).path("next_secret").asText();
         assertThat(next)
                 .hasSize(64)
                 .isEqualTo(Keyrings.stored(a).path("next_secret").asText());
-        assertThat(a.ctl("secret", "add", exclude).expectSuccess())
+        assertThat(a.ctl("secrets", "create", exclude).expectSuccess())
                 .isEqualTo(report)
                 .doesNotContain(next);
 
-        b.ctl("secret", "switch", exclude).expectSuccess();
-        a.ctl("secret", "switch", exclude).expectSuccess();
+        b.ctl("secrets", "switch", exclude).expectSuccess();
+        a.ctl("secrets", "switch", exclude).expectSuccess();
         assertThat(Keyrings.stored(a).path("secret").asText()).isEqualTo(next);
         assertThat(Keyrings.stored(a).path("previous_secret").asText()).isEqualTo(secret);
 
         // A restart in the middle keeps both secrets, so the peer that has only the old one connects again.
         a.kill();
-        assertThat(b.ctl("secret", "remove", exclude).out()).contains("nothing was changed", a.name());
+        assertThat(b.ctl("secrets", "rm", exclude).out()).contains("nothing was changed", a.name());
         theFirstFileIsReadFromCWhileAIsDownAndACatchesUpWhenItIsBack();
         Keyrings.awaitReports(a, 3);
         awaitPinned(a, NodeContent.add(a, "during the rotation"), 3);
 
         Keyrings.awaitReports(a, 3);
-        a.ctl("secret", "remove", exclude).expectSuccess();
+        a.ctl("secrets", "rm", exclude).expectSuccess();
         assertThat(Keyrings.stored(b).has("previous_secret")).isFalse();
         Keyrings.awaitReports(c, 1);
         Await.until(

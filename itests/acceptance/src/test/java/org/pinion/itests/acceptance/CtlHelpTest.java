@@ -192,7 +192,7 @@ class CtlHelpTest {
             }
 
             @Override
-            public RuntimeException invalid(Option option, String value, String why) {
+            public RuntimeException invalid(String name, String value, String why) {
                 throw new AssertionError(value + ": " + why);
             }
         });

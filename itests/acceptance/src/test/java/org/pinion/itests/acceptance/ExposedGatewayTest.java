@@ -156,7 +156,7 @@ class ExposedGatewayTest {
         String file = child(root, "a.txt");
         String etag = get("/ipfs/" + root + "/a.txt").header("Etag");
 
-        assertThat(front.ctl("block", "add", "--reason", "a test", file).expectSuccess())
+        assertThat(front.ctl("denylist", "add", "--reason", "a test", file).expectSuccess())
                 .contains("blocked /ipfs/" + file);
         for (String path : List.of(file, root + "/a.txt", root + "?format=tar", root + "?format=car")) {
             assertThat(get("/ipfs/" + path, "If-None-Match: " + etag).status())
@@ -167,7 +167,7 @@ class ExposedGatewayTest {
         await(
                 "the holder has the rule",
                 () -> holder.get("/content/cat?path=" + file).status() == 410);
-        assertThat(holder.ctl("block", "ls").expectSuccess()).contains(file, "a test");
+        assertThat(holder.ctl("denylist", "ls").expectSuccess()).contains(file, "a test");
         assertThat(refusal(holder.ctl("pin", "add", file))).contains(Denylist.REFUSAL, "Code: 410");
         assertThat(refusal(holder.ctl("add", folder.resolve("blocked/a.txt").toString())))
                 .contains(Denylist.REFUSAL);
@@ -175,7 +175,7 @@ class ExposedGatewayTest {
         assertThat(rpc(holder, "pin/ls")).contains(root, file);
         holder.ctl("ipfs", "gc").expectSuccess();
 
-        holder.ctl("block", "rm", Cid.parse(file).toV1().toString()).expectSuccess();
+        holder.ctl("denylist", "rm", Cid.parse(file).toV1().toString()).expectSuccess();
         assertThat(rpc(holder, "cat?offline=true&arg=" + file)).isEqualTo("forbidden");
         await("the front has dropped the rule", () -> get("/ipfs/" + file).status() == 200);
     }
@@ -187,8 +187,8 @@ class ExposedGatewayTest {
         Path list =
                 Files.createDirectories(holder.folder().resolve("denylists")).resolve("test.deny");
         Files.writeString(list, "/ipfs/" + file + "\r\nnonsense");
-        assertThat(holder.ctl("block", "status").expectSuccess()).contains("test.deny:2: ");
-        assertThat(holder.ctl("block", "check", file).expectSuccess()).contains("is blocked by " + list + ":1");
+        assertThat(holder.ctl("denylist", "status").expectSuccess()).contains("test.deny:2: ");
+        assertThat(holder.ctl("denylist", "check", file).expectSuccess()).contains("is blocked by " + list + ":1");
 
         String node = new ObjectMapper()
                 .readTree(rpc(holder, "id"))
@@ -198,9 +198,9 @@ class ExposedGatewayTest {
         assertThat(rpc(front, "cat?arg=" + root + "/b.txt")).isEqualTo("offered");
         assertThat(rpc(front, "cat?timeout=1s&arg=" + file)).contains("deadline exceeded");
         Files.delete(list);
-        assertThat(holder.ctl("block", "check", file).expectSuccess()).contains("matches no rule");
+        assertThat(holder.ctl("denylist", "check", file).expectSuccess()).contains("matches no rule");
 
-        front.ctl("block", "add", "/ipfs/" + root + "/b*").expectSuccess();
+        front.ctl("denylist", "add", "/ipfs/" + root + "/b*").expectSuccess();
         for (String path : List.of("/b.txt", "?format=tar", "?format=car")) {
             assertThat(get("/ipfs/" + root + path).status()).as(path).isEqualTo(410);
         }
@@ -209,7 +209,7 @@ class ExposedGatewayTest {
                 .contains("b.txt")
                 .doesNotContain("offered");
         assertThat(get("/ipfs/" + root + "/a.txt").body()).isEqualTo("withheld");
-        assertThat(refusal(front.ctl("block", "add", "/ipfs/nonsense"))).contains("not a valid rule");
-        front.ctl("block", "rm", "/ipfs/" + root + "/b*").expectSuccess();
+        assertThat(refusal(front.ctl("denylist", "add", "/ipfs/nonsense"))).contains("not a valid rule");
+        front.ctl("denylist", "rm", "/ipfs/" + root + "/b*").expectSuccess();
     }
 }

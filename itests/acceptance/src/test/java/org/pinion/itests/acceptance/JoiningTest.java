@@ -126,7 +126,7 @@ class JoiningTest {
                 "the inviter exports the key",
                 LIMIT,
                 () -> {
-                    Program.Result exported = inviter.ctl("name", "export-key", "docs", file);
+                    Program.Result exported = inviter.ctl("names", "export-key", "docs", file);
                     return exported.exitCode() == 0 && exported.out().contains("--sequence") ? "" : exported.toString();
                 },
                 inviter::log);

@@ -249,7 +249,7 @@ final class NamedObjectScenarios {
         put("2025/large.txt", "too much for the quota");
         delete("2025/empty");
         delete("2025/large.txt");
-        peer.ctl("quota", "set", "ada", "--bytes", "1").expectSuccess();
+        peer.ctl("quotas", "set", "ada", "--bytes", "1").expectSuccess();
         try {
             browser.find("main [type=search]").sendKeys(Keys.chord(Keys.CONTROL, "a"), bucket + "/2025/");
             browser.awaitText("main tbody tr:nth-child(2)", "/2025/");
@@ -258,7 +258,7 @@ final class NamedObjectScenarios {
             browser.awaitText("dialog .failures", bucket + "/2025/large.txt");
             browser.awaitText("dialog .failures", "quota");
         } finally {
-            peer.ctl("quota", "rm", "ada").expectSuccess();
+            peer.ctl("quotas", "rm", "ada").expectSuccess();
         }
         assertThat(ctl("ls", bucket + "/2025/")).contains("empty").doesNotContain("large.txt");
     }

@@ -78,7 +78,7 @@ class NamesTest {
     }
 
     private static void awaitNames(TestPeer peer) {
-        await("names are served", () -> run(peer, OPERATOR, "name", "ls").exitCode() == 0);
+        await("names are served", () -> run(peer, OPERATOR, "names", "ls").exitCode() == 0);
     }
 
     private static String publish(String credential, String name, String content) throws IOException {
@@ -132,10 +132,10 @@ class NamesTest {
     @Test
     void versionsAndRequestsShareTheQuotaOfTheirUser() throws Exception {
         String bot = token("bot", "--role", "own", "--publish", "news");
-        ctl(publisher, "quota", "set", "--bytes", "10kB", "bot");
+        ctl(publisher, "quotas", "set", "--bytes", "10kB", "bot");
         publish(bot, "news", "a".repeat(6000));
         String live = publish(bot, "news", "b".repeat(6000));
-        assertThat(ctl(publisher, "quota", "show", "bot")).contains("size 6.1 kB of 10.0 kB");
+        assertThat(ctl(publisher, "quotas", "show", "bot")).contains("size 6.1 kB of 10.0 kB");
 
         String file =
                 Files.writeString(folder.resolve("large"), "c".repeat(6000)).toString();
@@ -148,9 +148,9 @@ class NamesTest {
                         .out())
                 .contains("news was not changed", "of 10000 allowed bytes are used");
         awaitUnpinned(foreign);
-        assertThat(ctl(publisher, "name", "show", "news")).contains(live);
+        assertThat(ctl(publisher, "names", "show", "news")).contains(live);
 
-        run(publisher, bot, "name", "rm", "news").expectSuccess();
+        run(publisher, bot, "names", "rm", "news").expectSuccess();
         run(publisher, bot, "add", file).expectSuccess();
     }
 
@@ -162,10 +162,10 @@ class NamesTest {
         assertThat(failed.exitCode()).isNotZero();
         assertThat(failed.out()).contains("docs was not changed");
         awaitUnpinned(RunningNode.NOBODY_HAS);
-        assertThat(ctl(other, "name", "show", "docs")).contains(live);
+        assertThat(ctl(other, "names", "show", "docs")).contains(live);
         assertThat(ctl(
                         other,
-                        "name",
+                        "names",
                         "export-key",
                         "docs",
                         folder.resolve("docs.key").toString()))

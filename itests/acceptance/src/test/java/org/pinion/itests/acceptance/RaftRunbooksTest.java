@@ -117,8 +117,8 @@ class RaftRunbooksTest {
         TestPeer follower = raft.besides(leader);
         Keyrings.awaitReports(follower, 3);
 
-        for (String step : List.of("add", "switch", "remove")) {
-            follower.ctl("secret", step).expectSuccess();
+        for (String step : List.of("create", "switch", "rm")) {
+            follower.ctl("secrets", step).expectSuccess();
             add(follower, "after secret " + step);
         }
 

@@ -214,7 +214,7 @@ class RemovedPeerTest {
         assertThat(again.service("init", "--join", invitation).err()).contains("has joined since");
 
         Keyrings.awaitReports(a, 1);
-        List.of("add", "switch", "remove").forEach(step -> a.ctl("secret", step).expectSuccess());
+        List.of("create", "switch", "rm").forEach(step -> a.ctl("secrets", step).expectSuccess());
 
         assertThat(again.service("init", "--join", invitation).err()).contains("secret was rotated");
         assertThat(again.folder().resolve("service.json")).doesNotExist();

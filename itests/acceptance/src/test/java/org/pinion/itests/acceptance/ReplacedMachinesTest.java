@@ -103,7 +103,7 @@ class ReplacedMachinesTest {
         recoverySecret = ctl(fourth, "secrets", "rotate-recovery");
         String export = folder.resolve("pins.jsonl").toString();
         assertThat(fourth.ctl("state", "export", "--file", export).err()).contains("secrets recovery");
-        ctl(fourth, "name", "rm", "blog");
+        ctl(fourth, "names", "rm", "blog");
         ctl(fourth, "state", "import", "--with-records", export);
         assertServes("second version");
         // The simulator's SealingTest restores a backup under Raft too, and RaftRunbooksTest imports records into real
@@ -150,7 +150,7 @@ class ReplacedMachinesTest {
         admin.require(peer, "POST", "/webhooks/ci?url=" + receiver.url(WEBHOOK_PATH));
         addNotes(peer);
         site = publish(peer, "first version");
-        recoverySecret = ctl(peer, "secret", "recovery");
+        recoverySecret = ctl(peer, "secrets", "recovery");
     }
 
     private TestPeer joinWhileTheInviterIsSilent(TestPeer inviter) throws Exception {
@@ -295,7 +295,7 @@ class ReplacedMachinesTest {
                         "1",
                         page.toString()))
                 .isEqualTo(site);
-        assertThat(ctl(peer, "secret", "recovery")).isEqualTo(recoverySecret);
+        assertThat(ctl(peer, "secrets", "recovery")).isEqualTo(recoverySecret);
         assertThat(peer.log()).doesNotContain(recoverySecret, WEBHOOK_PATH);
     }
 

@@ -162,7 +162,7 @@ class RequestsAndQuotasTest {
         } finally {
             send(leader, "root", "DELETE", "/quotas/*");
             leader.ctl("requests", "rm", "quinn");
-            leader.ctl("name", "rm", "quota-blog");
+            leader.ctl("names", "rm", "quota-blog");
         }
     }
 
@@ -198,7 +198,7 @@ class RequestsAndQuotasTest {
             for (TestPeer peer : cluster.peers()) {
                 settings.set(peer, "maintenance.trash.retention", "1h");
             }
-            assertThat(a.ctl("quota", "set", "--bytes", "1kB", "quade").expectSuccess())
+            assertThat(a.ctl("quotas", "set", "--bytes", "1kB", "quade").expectSuccess())
                     .contains("quade: size 0 B of 1.0 kB, pins 0 of unlimited");
             await(b, "quade", "/quotas/quade", "\"max_bytes\":1000");
             assertThat(send(b, "quade", "GET", "/quotas/quinn").status()).isEqualTo(403);

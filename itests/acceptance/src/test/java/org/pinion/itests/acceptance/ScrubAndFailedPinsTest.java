@@ -59,14 +59,14 @@ class ScrubAndFailedPinsTest {
                 .expectSuccess();
         await(cluster, first, "/failed", "\"reason\":\"not-found\"");
         await(cluster, first, "/failed", "\"peername\":\"peer0\"");
-        assertThat(first.ctl("failed", "retry").expectSuccess()).contains(MISSING + " is being retried on ");
+        assertThat(first.ctl("failures", "retry").expectSuccess()).contains(MISSING + " is being retried on ");
         await(cluster, first, "/failed?reason=deadline", "\"retrying\":false");
-        assertThat(first.ctl("failed").expectSuccess())
+        assertThat(first.ctl("failures", "ls").expectSuccess())
                 .contains(MISSING + " | deadline on peer0, peer1", "complete copies: 0");
 
         Program.signal("STOP", second.pid());
         try {
-            Program.Result refused = first.ctl("failed", "drop", MISSING);
+            Program.Result refused = first.ctl("failures", "rm", MISSING);
             assertThat(refused.exitCode()).isNotZero();
             assertThat(refused.out() + refused.err()).contains("could not be asked: peer1");
             assertThat(first.get("/failed?reason=disk-full").body())
@@ -100,7 +100,7 @@ class ScrubAndFailedPinsTest {
 
         assertThat(first.post("/failed/drop").status()).isEqualTo(400);
         assertThat(first.post("/failed/drop?force=true&cid=" + cid).status()).isEqualTo(409);
-        assertThat(second.ctl("failed", "drop", "--reason", "deadline").expectSuccess())
+        assertThat(second.ctl("failures", "rm", "--reason", "deadline").expectSuccess())
                 .contains(MISSING + " was dropped");
         assertThat(second.get("/allocations").body()).contains(cid).doesNotContain(MISSING);
     }

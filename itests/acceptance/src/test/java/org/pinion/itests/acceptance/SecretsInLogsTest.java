@@ -161,8 +161,8 @@ class SecretsInLogsTest {
         keep(ctl("peers", "invite"));
         succeed("POST", "/invited-peers/" + PeerId.of(PrivateKey.generate(KeyType.ED25519)), "");
         keep(shell("cluster:peers-invite"));
-        keep(ctl("webhooks", "add", "first", hook));
-        keep(shell("cluster:webhooks add second '" + hook + "'"));
+        keep(ctl("webhooks", "create", "first", hook));
+        keep(shell("cluster:webhooks create second '" + hook + "'"));
         assertThat(send(peer.apiPort(), "POST", "/webhooks/first/test", "").status())
                 .isEqualTo(502);
         keep(ctl("webhooks", "secret", "first"));
@@ -261,8 +261,8 @@ class SecretsInLogsTest {
 
     private void restoreABackup() throws Exception {
         keep(ctl("secrets", "rotate-recovery"));
-        String secret = keep(ctl("secret", "recovery"));
-        keep(shell("cluster:secret-recovery"));
+        String secret = keep(ctl("secrets", "recovery"));
+        keep(shell("cluster:secrets-recovery"));
         String backup = folder.resolve("backup").toString();
         ctl("state", "export", "--file", backup);
         peer.with("CLUSTER_RECOVERY_SECRET", PASSWORD).ctl("state", "import", "--with-records", backup);
@@ -296,7 +296,7 @@ class SecretsInLogsTest {
         for (String url :
                 List.of(PASSWORD, "ftp://ada:" + PASSWORD + "@127.0.0.1", "http://127.0.0.1/a b/" + PASSWORD)) {
             send(port, "POST", "/webhooks/wrong?url=" + URLEncoder.encode(url, UTF_8), "");
-            shell("cluster:webhooks-add wrong '" + url + "'");
+            shell("cluster:webhooks-create wrong '" + url + "'");
         }
         send(port, "PUT", "/webhook/wrong?url=http://127.0.0.1/?a=b&key=" + PASSWORD, "");
         send(port, "DELETE", "/tokens/" + TOKEN, "");
@@ -373,8 +373,8 @@ class SecretsInLogsTest {
                     "cluster:confg-set access.oidc.client_secret " + PASSWORD,
                     "config:edit org.pinion.api.restapi; config:property-set private.key " + PASSWORD
                             + "; config:update",
-                    "webhooks add wrong " + PASSWORD,
-                    "cluster:tokens-revoke " + TOKEN,
+                    "webhooks create wrong " + PASSWORD,
+                    "cluster:tokens-rm " + TOKEN,
                     "cluster:version")) {
                 terminal.type(line + "\r");
                 terminal.waitFor(PROMPT);

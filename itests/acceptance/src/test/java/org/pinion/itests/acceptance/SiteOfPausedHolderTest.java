@@ -51,7 +51,7 @@ class SiteOfPausedHolderTest {
                 .ctl("publish", "--quiet", "--name", "paused", "--rmin", "2", "--rmax", "2", site.toString())
                 .expectSuccess()
                 .strip();
-        String cid = publisher.ctlJson("name", "show", "paused").path("cid").asText();
+        String cid = publisher.ctlJson("names", "show", "paused").path("cid").asText();
         List<String> holders = ContentCluster.allocations(publisher, new Content(cid, new byte[0]));
         Map<Boolean, List<TestPeer>> byHolding =
                 cluster.peers().stream().collect(Collectors.partitioningBy(peer -> holders.contains(peer.id())));

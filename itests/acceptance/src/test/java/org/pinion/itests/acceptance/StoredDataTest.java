@@ -147,9 +147,9 @@ class StoredDataTest {
             assertThat(peer.ctl("cat", requested).expectSuccess()).isEqualTo("requested by a user");
             assertThat(peer.ctl("cat", trashed).expectSuccess()).isEqualTo("unpinned by mistake");
 
-            String name = peer.ctlJson("name", "ls").path("path").asText();
+            String name = peer.ctlJson("names", "ls").path("path").asText();
             assertThat(peer.ctl("cat", name).expectSuccess()).isEqualTo("second version");
-            peer.ctl("name", "rollback", "blog").expectSuccess();
+            peer.ctl("names", "rollback", "blog").expectSuccess();
             assertThat(peer.ctl("cat", name).expectSuccess()).isEqualTo("first version");
         }
     }

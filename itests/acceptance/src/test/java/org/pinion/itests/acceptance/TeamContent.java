@@ -123,7 +123,7 @@ final class TeamContent {
         awaitStored(peers, trashed);
         awaitStored(peers, shared);
         awaitStored(peers, new NodeContent(name, "second version"));
-        peers.get(0).ctl("name", "rollback", "blog").expectSuccess();
+        peers.get(0).ctl("names", "rollback", "blog").expectSuccess();
         awaitStored(peers, new NodeContent(name, "first version"));
     }
 

@@ -44,7 +44,7 @@ class CommandConventionTest {
     private static final Set<String> VERBS =
             words("ls show status add create set rm start stop pause resume import export");
 
-    /** By noun, the acts and reports that no common verb describes. A synonym of a common verb is an alias instead. */
+    /** By noun, the acts and reports that no common verb describes. A synonym of a common verb belongs into the Synonyms of ctl. */
     private static final Map<String, String> SPECIAL_VERBS = Map.ofEntries(
             Map.entry("access-keys", "renew"),
             Map.entry("buckets", "snapshot"),

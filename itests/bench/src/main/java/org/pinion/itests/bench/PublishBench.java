@@ -72,7 +72,7 @@ final class PublishBench {
                     "s",
                     Bench.seconds(() -> publish(first)));
             table.row("    sent between the peers", "kB", (receivedBytes() - before) / 1e3);
-            String name = first.ctlJson("name", "show", "site").path("path").asText();
+            String name = first.ctlJson("names", "show", "site").path("path").asText();
             changes(first, name);
         }
     }

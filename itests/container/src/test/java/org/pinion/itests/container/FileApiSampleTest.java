@@ -135,13 +135,13 @@ class FileApiSampleTest {
     @Test
     void blockedContentIsNeitherServedNorStored() throws Exception {
         String cid = stored(send("POST", "/files", random(77)));
-        peer.ctl("block", "add", cid).expectSuccess();
+        peer.ctl("denylist", "add", cid).expectSuccess();
         try {
             awaitStatus(cid, 410);
             assertThat(send("HEAD", "/files/" + cid, new byte[0]).statusCode()).isEqualTo(410);
             assertThat(text(send("PUT", "/files/blocked", random(77)))).contains("error: ", "is blocked");
         } finally {
-            peer.ctl("block", "rm", cid).expectSuccess();
+            peer.ctl("denylist", "rm", cid).expectSuccess();
         }
     }
 

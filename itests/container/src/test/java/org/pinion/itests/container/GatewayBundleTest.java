@@ -113,7 +113,7 @@ class GatewayBundleTest {
         HttpRequest gateway = request("GET", gatewayPort, "/ipfs/" + cid);
         Path file = Files.writeString(folder.resolve("file"), BLOCKED);
         peer.ctl("add", "--cid-version", "1", file.toString()).expectSuccess();
-        peer.ctl("block", "add", cid).expectSuccess();
+        peer.ctl("denylist", "add", cid).expectSuccess();
 
         PeerShell.run(peer, "bundle:stop org.pinion.denylist").expectSuccess();
         awaitResponse(gateway, 503, "guards off denylist");

@@ -80,7 +80,7 @@ abstract class PublishingWithKuboCases {
         other.ipfs("name", "publish", "--key=blog", "--sequence=4000000000000000", OLD);
         String key = folder.resolve("blog.key").toString();
         other.ipfs("key", "export", "-o", key, "blog");
-        assertThat(peer.ctl("name", "import-key", "blog", key).expectSuccess().strip())
+        assertThat(peer.ctl("names", "import-key", "blog", key).expectSuccess().strip())
                 .isEqualTo(name);
 
         Path site = Files.createDirectory(folder.resolve("site"));
@@ -96,10 +96,10 @@ abstract class PublishingWithKuboCases {
         }
 
         String exported = folder.resolve("exported.pem").toString();
-        long sequence = peer.ctlJson("name", "export-key", "--format", "pem-pkcs8-cleartext", "blog", exported)
+        long sequence = peer.ctlJson("names", "export-key", "--format", "pem-pkcs8-cleartext", "blog", exported)
                 .path("sequence")
                 .asLong();
-        peer.ctl("name", "rm", "blog").expectSuccess();
+        peer.ctl("names", "rm", "blog").expectSuccess();
         own.ipfs("key", "import", "--format=pem-pkcs8-cleartext", "back", exported);
         own.ipfs("name", "publish", "--key=back", "--sequence=" + (sequence + 1), OLD);
         awaitResolved(other, name, OLD);

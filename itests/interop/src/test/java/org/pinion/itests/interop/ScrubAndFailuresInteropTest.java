@@ -52,11 +52,11 @@ class ScrubAndFailuresInteropTest {
 
             await(cluster, ours, "/failed?reason=not-found", "not-found on ours, theirs");
             await(cluster, ours, "/failed?reason=disk-full", "\"complete_copies\":1");
-            Program.Result dropped = ours.ourCtl("failed", "drop", "--all");
+            Program.Result dropped = ours.ourCtl("failures", "rm", "--all");
             assertThat(dropped.exitCode()).isNotZero();
             assertThat(dropped.out()).contains(MISSING + " was dropped", "it has a complete copy on theirs");
             assertThat(ours.ourCtl("scrub", "status").expectSuccess()).contains("theirs: cannot scrub");
-            assertThat(ours.ourCtl("failed", "drop", "--force", onlyTheirs).expectSuccess())
+            assertThat(ours.ourCtl("failures", "rm", "--force", onlyTheirs).expectSuccess())
                     .contains("was dropped");
         }
     }

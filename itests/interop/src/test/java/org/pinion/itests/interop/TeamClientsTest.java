@@ -120,7 +120,7 @@ class TeamClientsTest {
     @Test
     void aQuotaRefusalSaysWhatIsUsedAndAllowedInEveryApi() throws Exception {
         String carol = team.addUser("carol", "own");
-        team.shell("cluster:quota-set carol --pins 1");
+        team.shell("cluster:quotas-set carol --pins 1");
         addService("carol", carol);
         kubo.ipfs("pin", "remote", "add", "--service=carol", "bafkqaaa");
         Files.writeString(folder.resolve("extra"), "one too many");

@@ -84,7 +84,6 @@ public final class KeyringEndpoints implements EndpointProvider {
                         .tag(TAG)
                         .response(Documents.lines(SecretFingerprints.class))
                         .command(EndpointCommand.of("secrets ls")
-                                .alias("secret ls")
                                 .describedAs(
                                         "A fingerprint is the first 12 digits of the SHA-256 hash of the secret's text.")
                                 .example("{}", "shows how far a rotation has come")
@@ -101,14 +100,12 @@ public final class KeyringEndpoints implements EndpointProvider {
                                 "SecretAdd",
                                 "/secret/add",
                                 "Generates a new cluster secret, which all peers then also accept"),
-                        EndpointCommand.of("secrets create").alias("secret add").example("{}", "begins a rotation"),
+                        EndpointCommand.of("secrets create").example("{}", "begins a rotation"),
                         Rotation::add),
                 step(
                         Endpoint.post(
                                 "SecretSwitch", "/secret/switch", "Makes all peers dial with the new cluster secret"),
-                        EndpointCommand.of("secrets switch")
-                                .alias("secret switch")
-                                .example("{}", "follows \"secrets create\""),
+                        EndpointCommand.of("secrets switch").example("{}", "follows \"secrets create\""),
                         Rotation::switchOver),
                 step(
                         Endpoint.post(
@@ -116,7 +113,6 @@ public final class KeyringEndpoints implements EndpointProvider {
                                 "/secret/remove",
                                 "Makes all peers accept only the secret that they dial with"),
                         EndpointCommand.of("secrets rm")
-                                .alias("secret remove")
                                 .example("{}", "ends a rotation, or cancels it before the switch"),
                         Rotation::remove));
     }

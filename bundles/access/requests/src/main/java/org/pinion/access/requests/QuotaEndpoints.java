@@ -77,7 +77,6 @@ final class QuotaEndpoints implements EndpointProvider {
                         .callerScoped()
                         .response(Documents.lines(QUOTA))
                         .command(EndpointCommand.of("quotas ls")
-                                .alias("quota ls")
                                 .example("{}", "shows how much each user has pinned")
                                 .terminalColumn("USER", "user")
                                 .terminalColumn("SIZE", "bytes:size")
@@ -96,7 +95,6 @@ final class QuotaEndpoints implements EndpointProvider {
                         .parameters(USER)
                         .response(Documents.json(QUOTA))
                         .command(EndpointCommand.of("quotas show", "user")
-                                .alias("quota show")
                                 .example("{} alice", "shows the limits and the usage of alice")
                                 .shownAs("{message}"))
                         .jsonOf((self, call) -> self.current(readable(call, call.text("user")))),
@@ -117,7 +115,6 @@ final class QuotaEndpoints implements EndpointProvider {
                                         An add needs room for all its bytes and one more pin. A pin by CID is accepted while one byte is \
                                         free, and fails later if it is too large; it then counts as a pin until the user unpins it.
                                         """)
-                                .alias("quota set")
                                 .example("{} --bytes 50GB --pins 10000 alice", "limits alice")
                                 .example("{} --bytes 10GB '*'", "sets the default for all users")
                                 .shownAs("{message}"))
@@ -130,7 +127,6 @@ final class QuotaEndpoints implements EndpointProvider {
                         .parameters(USER)
                         .response(Documents.json(QUOTA))
                         .command(EndpointCommand.of("quotas rm", "user")
-                                .alias("quota rm")
                                 .example("{} alice", "applies the default limits to alice again")
                                 .shownAs("{message}"))
                         .jsonOf(QuotaEndpoints::remove),

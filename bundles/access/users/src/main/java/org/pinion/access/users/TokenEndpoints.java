@@ -191,7 +191,6 @@ users with the role own create tokens too, which permit no more than the one in 
                                         Also ends the running requests of the token, and the tokens, access keys, links, invitations and webhooks that \
                                         were created with it or with those tokens. The command names them. A derived token, or one with the role read or add, can revoke only itself.
                                         """)
-                                .alias("tokens revoke")
                                 .example("{} laptop", "revokes that token, and all that was created with it")
                                 .example(
                                         "{} --keep-created initial",

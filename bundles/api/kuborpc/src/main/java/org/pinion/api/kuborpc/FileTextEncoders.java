@@ -45,12 +45,13 @@ final class FileTextEncoders {
         List<ResultView> directories = result.list("Objects");
         List<String> sections = new ArrayList<>();
         for (ResultView directory : directories) {
-            TextTable table = new TextTable(stream ? STREAMED_WIDTH : 1);
+            List<List<String>> table = new ArrayList<>();
             if (!stream && call.flag("headers", false)) {
                 table.add(chosen(call, List.of("Mode", "Hash", "Size", "ModTime", "Name")));
             }
             directory.list("Links").forEach(link -> table.add(chosen(call, cells(call, link))));
-            sections.add((directories.size() > 1 ? directory.text("Hash") + ":\n" : "") + table.render());
+            sections.add((directories.size() > 1 ? directory.text("Hash") + ":\n" : "")
+                    + TextEncoding.aligned(table, stream ? STREAMED_WIDTH : 0));
         }
         return String.join("\n", sections);
     }

@@ -14,6 +14,7 @@
 package org.pinion.api.kuborpc;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.pinion.spi.config.GoDuration;
@@ -34,14 +35,14 @@ final class NameTextEncoders {
         if (!call.flag("l", false)) {
             return result.lines("Keys", key -> key.text("Name"));
         }
-        TextTable table = new TextTable(0);
+        List<List<String>> table = new ArrayList<>();
         result.list("Keys").forEach(key -> table.add(List.of(key.text("Id"), key.text("Name"), "")));
-        return table.render();
+        return TextEncoding.aligned(table, 0);
     }
 
     static String inspected(KuboCall call, ResultView result) {
         ResultView entry = result.get("Entry");
-        TextTable fields = new TextTable(0);
+        List<List<String>> fields = new ArrayList<>();
         if (!entry.text("Value").isEmpty()) {
             fields.add(List.of("Value:", "\"" + entry.text("Value") + "\""));
         }
@@ -60,7 +61,7 @@ final class NameTextEncoders {
         fields.add(List.of("Protobuf Size:", result.text("PbSize")));
         fields.add(List.of("Signature Type:", result.text("SignatureType")));
         String dump = result.text("HexDump");
-        return fields.render() + validation(result) + (dump.isEmpty() ? "" : "\nHex Dump:\n" + dump);
+        return TextEncoding.aligned(fields, 0) + validation(result) + (dump.isEmpty() ? "" : "\nHex Dump:\n" + dump);
     }
 
     private static String validation(ResultView result) {
@@ -68,13 +69,13 @@ final class NameTextEncoders {
             return "\nThis record was not verified. Pass '--verify k51...' to verify.\n";
         }
         ResultView validation = result.get("Validation");
-        TextTable table = new TextTable(0);
+        List<List<String>> table = new ArrayList<>();
         for (String field : List.of("Valid", "Reason", "Name")) {
             if (!validation.text(field).isEmpty()) {
                 table.add(List.of("", field + ":", validation.text(field)));
             }
         }
-        return "\nValidation results:\n" + table.render();
+        return "\nValidation results:\n" + TextEncoding.aligned(table, 0);
     }
 
     /** The format of {@code hexdump -C}. */

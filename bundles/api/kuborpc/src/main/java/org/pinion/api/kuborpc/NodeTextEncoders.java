@@ -15,13 +15,12 @@ package org.pinion.api.kuborpc;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.pinion.api.common.KuboJson;
+import org.pinion.spi.config.internal.ByteSize;
 
 /** The text form of the commands that describe the node; see {@link TextEncoding}. */
 final class NodeTextEncoders {
-    private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
 
     private NodeTextEncoders() {}
 
@@ -78,7 +77,7 @@ final class NodeTextEncoders {
 
     static String repoStat(KuboCall call, ResultView result) {
         boolean all = !call.flag("size-only", false);
-        TextTable table = new TextTable(0);
+        List<List<String>> table = new ArrayList<>();
         if (all) {
             table.add(List.of("NumObjects:", result.text("NumObjects")));
         }
@@ -88,7 +87,7 @@ final class NodeTextEncoders {
             table.add(List.of("RepoPath:", result.text("RepoPath")));
             table.add(List.of("Version:", result.text("Version")));
         }
-        return table.render();
+        return TextEncoding.aligned(table, 0);
     }
 
     static String repoVersion(KuboCall call, ResultView result) {
@@ -123,20 +122,6 @@ final class NodeTextEncoders {
     }
 
     private static String bytes(KuboCall call, long bytes) {
-        return call.flag("human", false) ? humanBytes(bytes) : Long.toString(bytes);
-    }
-
-    /** A size in decimal units, such as {@code 1.5 kB} or {@code 83 MB}. */
-    static String humanBytes(long bytes) {
-        int unit = 0;
-        double scaled = (double) bytes;
-        for (; scaled >= 1000; unit++) {
-            scaled /= 1000;
-        }
-        double rounded = Math.floor(scaled * 10 + 0.5) / 10;
-        return (unit > 0 && rounded < 10
-                        ? String.format(Locale.ROOT, "%.1f", rounded)
-                        : Long.toString((long) Math.rint(rounded)))
-                + " " + UNITS.get(unit);
+        return call.flag("human", false) ? ByteSize.format(bytes) : Long.toString(bytes);
     }
 }

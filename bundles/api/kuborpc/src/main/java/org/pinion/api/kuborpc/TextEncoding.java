@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.KuboApiException;
+import org.pinion.common.TextTable;
+import org.pinion.spi.config.internal.ByteSize;
 
 /** {@code encoding=text}: the results of commands as Kubo's command line prints them. */
 final class TextEncoding {
@@ -144,8 +146,15 @@ final class TextEncoding {
                 + "\n\n\n";
     }
 
+    /** Rows in columns that are at least one blank apart, as Kubo prints them. */
+    static String aligned(List<List<String>> rows, int minWidth) {
+        return TextTable.align(rows, 1, minWidth).stream()
+                .map(line -> line + "\n")
+                .collect(Collectors.joining());
+    }
+
     private static String size(long bytes) {
-        return bytes + " (" + NodeTextEncoders.humanBytes(bytes) + ")";
+        return bytes + " (" + ByteSize.format(bytes) + ")";
     }
 
     private static String pinned(KuboCall call, ResultView result) {

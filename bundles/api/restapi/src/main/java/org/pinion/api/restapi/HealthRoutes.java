@@ -28,6 +28,7 @@ import org.pinion.spi.cluster.internal.Bandwidth;
 import org.pinion.spi.cluster.internal.Components;
 import org.pinion.spi.cluster.internal.Components.Row;
 import org.pinion.spi.cluster.internal.Peers;
+import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -150,7 +151,7 @@ final class HealthRoutes {
         Duration lifetime = null;
         if (!text.isEmpty()) {
             try {
-                lifetime = Times.duration(text);
+                lifetime = GoDuration.parse(text);
             } catch (IllegalArgumentException e) {
                 throw PinParameters.bad("parameter expire-in invalid: " + e.getMessage());
             }

@@ -14,12 +14,10 @@
 package org.pinion.api.restapi;
 
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import org.pinion.spi.config.GoDuration;
 
-/** Times and durations in the reference's (Go's) text forms. Pure. */
+/** Reads the times in parameters. Pure. */
 final class Times {
     private Times() {}
 
@@ -33,19 +31,6 @@ final class Times {
             return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeException e) {
             throw new IllegalArgumentException("not an RFC 3339 time: \"" + text + "\"", e);
-        }
-    }
-
-    /**
-     * Reads a Go duration such as {@code 1h30m}, {@code -1.5s} or {@code 0}.
-     *
-     * @throws IllegalArgumentException if it is none or passes 292 years
-     */
-    static Duration duration(String text) {
-        try {
-            return GoDuration.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("not a duration with units such as 1h30m or 10s: \"" + text + "\"", e);
         }
     }
 }

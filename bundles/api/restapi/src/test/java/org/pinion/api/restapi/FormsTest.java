@@ -33,6 +33,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.internal.PinParameters;
 
@@ -82,12 +83,12 @@ class FormsTest {
 
     @Test
     void readsDurationsOfTheReferencesLanguage() {
-        assertThat(Times.duration("1h2m3.5s")).isEqualTo(Duration.ofMillis(3723500));
-        assertThat(Times.duration("300ms")).isEqualTo(Duration.ofMillis(300));
-        assertThat(Times.duration("-1.5h")).isEqualTo(Duration.ofMinutes(-90));
-        assertThat(Times.duration("0")).isEqualTo(Duration.ZERO);
+        assertThat(GoDuration.parse("1h2m3.5s")).isEqualTo(Duration.ofMillis(3723500));
+        assertThat(GoDuration.parse("300ms")).isEqualTo(Duration.ofMillis(300));
+        assertThat(GoDuration.parse("-1.5h")).isEqualTo(Duration.ofMinutes(-90));
+        assertThat(GoDuration.parse("0")).isEqualTo(Duration.ZERO);
         for (String wrong : List.of("", "5", "1x", "s", "1h 2m", "9999999999h")) {
-            assertThatThrownBy(() -> Times.duration(wrong)).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> GoDuration.parse(wrong)).isInstanceOf(IllegalArgumentException.class);
         }
     }
 

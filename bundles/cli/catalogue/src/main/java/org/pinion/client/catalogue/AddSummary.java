@@ -15,9 +15,9 @@ package org.pinion.client.catalogue;
 
 import java.io.IOException;
 import org.pinion.client.ApiException;
-import org.pinion.client.TextRenderer;
 import org.pinion.client.catalogue.json.JsonRows;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.config.internal.ByteSize;
 
 /** The lines with which {@code add} ends in a terminal: the root, its size and a link. */
 final class AddSummary {
@@ -27,7 +27,7 @@ final class AddSummary {
     private AddSummary() {}
 
     static String of(CommandRun call, Cid root, long bytes) {
-        return "\nroot: " + root + "\nsize: " + TextRenderer.bytes(bytes) + "\nlink: " + link(call, root) + "\n";
+        return "\nroot: " + root + "\nsize: " + ByteSize.format(bytes) + "\nlink: " + link(call, root) + "\n";
     }
 
     /** The link that the console shares if it has one, else the pin's page in the console, else one that needs no peer. */

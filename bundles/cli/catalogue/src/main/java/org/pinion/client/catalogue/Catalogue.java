@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The commands that every program has. Any thread. */
 public final class Catalogue {
     private static final Set<String> GROUPS =
-            Set.of("peers", "pin", "names", "name", "state", "import", "config", "health", "ipfs");
+            Set.of("peers", "pin", "names", "state", "import", "config", "health", "ipfs");
     /** First words, in the order of the help. */
     private static final List<String> FIRST = List.of(
             "id",
@@ -54,7 +54,7 @@ public final class Catalogue {
 
     /** What the commands of a group are for; null for words that are no group. */
     public static @Nullable String group(String name) {
-        return GROUPS.contains(name) ? Topics.summary(current(name)) : null;
+        return GROUPS.contains(name) ? Topics.summary(name) : null;
     }
 
     /** All commands, in the order of the help. */
@@ -64,9 +64,8 @@ public final class Catalogue {
         return all;
     }
 
-    /** The commands whose path or alias has that first word. Only their class is loaded, because a run needs one command. */
-    public static List<Command<CommandRun>> beginningWith(String word) {
-        String first = current(word);
+    /** The commands whose path has that first word. Only their class is loaded, because a run needs one command. */
+    public static List<Command<CommandRun>> beginningWith(String first) {
         List<Command<CommandRun>> some = switch (first) {
             case "id", "version", "peers", "follower-template" -> PeerCommands.all();
             case "config" ->
@@ -90,9 +89,5 @@ public final class Catalogue {
             }
         }
         return found;
-    }
-
-    private static String current(String first) {
-        return first.equals("name") ? "names" : first;
     }
 }

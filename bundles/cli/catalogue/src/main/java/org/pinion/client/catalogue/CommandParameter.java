@@ -15,9 +15,9 @@ package org.pinion.client.catalogue;
 
 import java.nio.file.Path;
 import java.util.List;
-import org.pinion.client.GoTime;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.command.Option;
+import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Parameter;
 
@@ -51,8 +51,11 @@ record CommandParameter(Parameter declared) {
         String otherwise = RowPrinter.line(keyword("default"));
         String note = declared.required() ? " (required)" : flag && otherwise.equals("true") ? " (default: true)" : "";
         String shown = CommonOptions.nameOf(command, name());
-        Option option = new Option(List.of(shown), kind, flag ? "false" : otherwise, description() + note, choices());
-        return Source.ofFormat(keyword("format")).completing(shown.equals(name()) ? option : option.formerly(name()));
+        Option option =
+                new Option(List.of(shown), kind, flag ? "false" : otherwise, description() + note).such(choices());
+        boolean isSpellingOfIpfsCluster = !shown.equals(name()) && name().startsWith("replication");
+        return Source.ofFormat(keyword("format"))
+                .completing(isSpellingOfIpfsCluster ? option.alsoSpelled(name()) : option);
     }
 
     String description() {
@@ -80,7 +83,7 @@ record CommandParameter(Parameter declared) {
                 declared.location() == Parameter.Location.PATH ? call.cid(typed).toString() : typed;
             case "upload" -> String.valueOf(Path.of(typed).getFileName());
             case "duration" -> {
-                GoTime.duration(typed);
+                GoDuration.parse(typed);
                 yield typed;
             }
 

@@ -27,9 +27,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.JsonRenderer;
 import org.pinion.client.TextRenderer;
-import org.pinion.client.TextTable;
 import org.pinion.client.command.Invocation;
 import org.pinion.client.command.Options;
+import org.pinion.common.TextTable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 

@@ -21,7 +21,7 @@ import org.pinion.client.command.Option;
 /** The options that mean the same in several commands, and those that a long help page shows first. Any thread. */
 final class CommonOptions {
     static final Option OUTPUT = Source.FILE.completing(
-            Option.text("", "write to this file", "output", "o").formerly("file", "f"));
+            Option.text("", "write to this file", "output", "o").alsoSpelled("file", "f"));
 
     static final Option PROGRESS = Option.flag("show progress even if the output is not a terminal", "progress", "p");
 

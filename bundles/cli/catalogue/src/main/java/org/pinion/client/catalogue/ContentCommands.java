@@ -28,11 +28,11 @@ import org.pinion.client.ApiException;
 import org.pinion.client.ContentCalls;
 import org.pinion.client.ContentEntry;
 import org.pinion.client.TerminalText;
-import org.pinion.client.TextRenderer;
-import org.pinion.client.TextTable;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
+import org.pinion.common.TextTable;
+import org.pinion.spi.config.internal.ByteSize;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.ObjectNames;
 
@@ -129,8 +129,8 @@ final class ContentCommands {
                 if (call.encoding().isJson()) {
                     call.output().raw(json(entry, "name", entry.name()));
                 } else if (call.encoding() == Encoding.TABLE) {
-                    call.print(table.add(List.of(
-                            cid, entry.type().text(), isPrefix ? size : TextRenderer.bytes(entry.size()), name)));
+                    call.print(table.add(
+                            List.of(cid, entry.type().text(), isPrefix ? size : ByteSize.format(entry.size()), name)));
                 } else {
                     // A folder and an empty object line up with the other objects of their bucket.
                     int width = 13 + (entry.cid().equals(ObjectNames.EMPTY) ? OBJECT_CID_CHARS - cid.length() : 0);
@@ -221,9 +221,6 @@ final class ContentCommands {
     }
 
     static OutputStream standardOutput(CommandRun call) {
-        if (!(call.output() instanceof ByteOutput bytes)) {
-            throw call.failed("reading content", "this program cannot print bytes; download them with get");
-        }
         return new OutputStream() {
             @Override
             public void write(int value) {
@@ -232,7 +229,7 @@ final class ContentCommands {
 
             @Override
             public void write(byte[] data, int offset, int length) {
-                bytes.write(data, offset, length);
+                call.output().write(data, offset, length);
             }
         };
     }

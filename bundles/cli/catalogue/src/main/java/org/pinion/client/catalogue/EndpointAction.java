@@ -212,7 +212,7 @@ final class EndpointAction implements Command.Action<CommandRun> {
         }
         boolean hasCopies = addsCopies() && call.number("copies") != 0;
         for (CommandParameter option : options) {
-            String name = hasCopies && COPY_BOUNDS.contains(optionName(option)) ? "copies" : option.name();
+            String name = hasCopies && COPY_BOUNDS.contains(optionName(option)) ? "copies" : optionName(option);
             List<String> all = call.options(name);
             values.put(option, option.isRepeated() || all.isEmpty() ? all : List.of(call.option(name)));
         }

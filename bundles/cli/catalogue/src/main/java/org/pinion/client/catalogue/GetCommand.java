@@ -22,9 +22,9 @@ import java.util.Objects;
 import org.pinion.client.ApiException;
 import org.pinion.client.ContentCalls;
 import org.pinion.client.ContentEntry;
-import org.pinion.client.TextRenderer;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.spi.config.internal.ByteSize;
 
 /** One run of {@code get}. For one thread. */
 final class GetCommand {
@@ -134,7 +134,7 @@ final class GetCommand {
         long resumed = progress.resumedBytes();
         call.print("saved " + ContentCommands.printable(path.toString()) + ": "
                 + (tree ? files + (files == 1 ? " file, " : " files, ") : "")
-                + TextRenderer.bytes(progress.totalBytes())
-                + (resumed > 0 ? ", " + TextRenderer.bytes(resumed) + " of it from an earlier run" : "") + "\n");
+                + ByteSize.format(progress.totalBytes())
+                + (resumed > 0 ? ", " + ByteSize.format(resumed) + " of it from an earlier run" : "") + "\n");
     }
 }

@@ -108,8 +108,7 @@ final class HealthCommands {
                         problems. Pinion peers only.
                         """,
                         List.of(Example.of("{}", "lists the problems of all peers, each with a next step")),
-                        List.of(Option.flag("also list resolved problems, newest first", "all")
-                                .formerly("past")),
+                        List.of(Option.flag("also list resolved problems, newest first", "all")),
                         HealthCommands::cluster),
                 new Command<>(
                         "health raft",

@@ -21,10 +21,10 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.pinion.client.TextRenderer;
 import org.pinion.client.catalogue.importing.ImportContext;
 import org.pinion.client.catalogue.importing.ImportListener;
 import org.pinion.client.catalogue.json.JsonRows;
+import org.pinion.spi.config.internal.ByteSize;
 
 /** Connects an import to the run of its command: prints a line for each pin, the progress and the summary. */
 final class ImportPrinter implements ImportContext, ImportListener {
@@ -108,7 +108,7 @@ final class ImportPrinter implements ImportContext, ImportListener {
         print(
                 Map.of("summary", summary),
                 (dryRun ? "Dry run: " + count(Result.PLANNED) + " to import" : count(Result.IMPORTED) + " imported")
-                        + (bytes == 0 ? "" : " (" + TextRenderer.bytes(bytes) + " sent)")
+                        + (bytes == 0 ? "" : " (" + ByteSize.format(bytes) + " sent)")
                         + ", " + count(Result.PRESENT) + " already in the cluster, "
                         + (count(Result.DUPLICATE) == 0 ? "" : count(Result.DUPLICATE) + " listed twice, ")
                         + count(Result.FAILED) + " failed");

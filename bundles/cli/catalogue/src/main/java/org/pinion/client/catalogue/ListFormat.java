@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.pinion.client.TextTable;
 import org.pinion.client.catalogue.json.ReadableValues;
 import org.pinion.client.command.Option;
+import org.pinion.common.TextTable;
 import org.pinion.spi.flow.Cursor;
 
 /**

@@ -46,8 +46,7 @@ final class NameCommands {
                                 Example.of("{} blog", "undoes the last publish"),
                                 Example.of("{} blog v2", "restores the second version")),
                         List.of(NameCalls.waitTimeout(), Option.flag("print the /ipns/ path only", "quiet", "q")),
-                        NameCommands::rollBack,
-                        List.of("name rollback")),
+                        NameCommands::rollBack),
                 new Command<>(
                         "names import-key",
                         List.of(name, file),
@@ -58,8 +57,7 @@ final class NameCommands {
                                 "0",
                                 "the last sequence that the key signed, in case the network lacks its record",
                                 "sequence")),
-                        NameCommands::importKey,
-                        List.of("name import-key")),
+                        NameCommands::importKey),
                 new Command<>(
                         "names export-key",
                         List.of(name, file),
@@ -71,8 +69,7 @@ final class NameCommands {
                                 "libp2p-protobuf-cleartext or pem-pkcs8-cleartext",
                                 "format",
                                 "f")),
-                        NameCommands::exportKey,
-                        List.of("name export-key")));
+                        NameCommands::exportKey));
     }
 
     private static void rollBack(CommandRun call) {

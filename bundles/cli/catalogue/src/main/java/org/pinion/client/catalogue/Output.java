@@ -24,6 +24,9 @@ public interface Output {
     /** Prints text of our own as it is, control sequences included. */
     void raw(String text);
 
+    /** Writes bytes as they are. */
+    void write(byte[] data, int offset, int length);
+
     /** Brings everything out; ends the run when nobody is there any more, as behind {@code | head}. */
     void flush();
 

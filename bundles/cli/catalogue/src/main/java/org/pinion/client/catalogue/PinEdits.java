@@ -94,7 +94,7 @@ final class PinEdits {
                 .toList()) {
             if (word.startsWith(METADATA_KEY) && !word.equals(METADATA_KEY)) {
                 cleared.add("meta-" + word.substring(METADATA_KEY.length()));
-            } else if (clearable.contains(word.equals("replication") ? "copies" : word)) {
+            } else if (clearable.contains(word)) {
                 cleared.add(Map.of("metadata", "meta", "expire-in", "expire-at", "copies", "replication")
                         .getOrDefault(word, word));
             } else {

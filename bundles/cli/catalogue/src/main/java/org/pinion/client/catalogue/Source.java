@@ -106,14 +106,7 @@ public enum Source {
 
     /** A copy of the option whose values come from this source. */
     public Option completing(Option option) {
-        return new Option(
-                option.names(),
-                option.kind(),
-                option.otherwise(),
-                option.description(),
-                option.words(),
-                format(),
-                option.hidden());
+        return option.withFormat(format());
     }
 
     private String format() {

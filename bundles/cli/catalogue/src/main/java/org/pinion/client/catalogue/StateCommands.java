@@ -77,8 +77,7 @@ final class StateCommands {
                         List.of(
                                 Option.flag("also remove pins that are not in the file", "replace"),
                                 Option.flag("count what would change, and change nothing", "dry-run"),
-                                Option.flag("skip lines that are not pins", "skip-invalid")
-                                        .formerly("partial"),
+                                Option.flag("skip lines that are not pins", "skip-invalid"),
                                 Option.flag("also add and update the cluster records in FILE.records", "with-records"),
                                 Option.text(
                                         "",

@@ -69,7 +69,7 @@ final class StatusWait {
     /** Returns when added content is stored, and otherwise fails with the peers and their reasons. */
     static void untilStored(CommandRun call, Cid cid) {
         // An add keeps the stronger terms of an existing pin, such as that of an attempt which lacked a copy.
-        int ownMinimum = call.number(call.number("replication") == 0 ? "replication-min" : "replication");
+        int ownMinimum = call.number(call.number("copies") == 0 ? "min-copies" : "copies");
         new StatusWait(call).stored(List.of(cid), ownMinimum);
     }
 

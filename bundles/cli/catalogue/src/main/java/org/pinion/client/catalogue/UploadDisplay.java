@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.pinion.client.TextRenderer;
 import org.pinion.client.add.UploadListener;
 import org.pinion.client.add.UploadOptions;
 import org.pinion.client.command.Option;
+import org.pinion.spi.config.internal.ByteSize;
 
 /** Shows an upload's progress and retries on standard error, and ends it when the command is interrupted. Thread-safe. */
 final class UploadDisplay implements UploadListener {
@@ -134,7 +134,7 @@ final class UploadDisplay implements UploadListener {
     void complete() {
         clear();
         if (shown && skipped.get() > 0) {
-            call.note("sent " + TextRenderer.bytes(sent.get()) + ", and skipped " + TextRenderer.bytes(skipped.get())
+            call.note("sent " + ByteSize.format(sent.get()) + ", and skipped " + ByteSize.format(skipped.get())
                     + " that the cluster has");
         }
     }

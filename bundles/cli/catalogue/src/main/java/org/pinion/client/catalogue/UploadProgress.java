@@ -16,7 +16,7 @@ package org.pinion.client.catalogue;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.function.LongSupplier;
-import org.pinion.client.TextRenderer;
+import org.pinion.spi.config.internal.ByteSize;
 
 /**
  * Shows on a terminal how far an upload or a download is, with its rate and the time left. Painted by the thread that prints output and
@@ -96,15 +96,14 @@ final class UploadProgress {
         long done = transferred + skipped;
         long millis = Math.max(1, time.toMillis());
         long rate = transferred * 1000 / millis;
-        StringBuilder out = new StringBuilder(TextRenderer.bytes(done));
+        StringBuilder out = new StringBuilder(ByteSize.format(done));
         if (total >= 0) {
-            out.append(" of ").append(TextRenderer.bytes(total));
+            out.append(" of ").append(ByteSize.format(total));
         }
         if (skipped > 0) {
-            out.append(" (" + TextRenderer.bytes(transferred) + " transferred, " + TextRenderer.bytes(skipped)
-                    + " skipped)");
+            out.append(" (" + ByteSize.format(transferred) + " transferred, " + ByteSize.format(skipped) + " skipped)");
         }
-        out.append(", ").append(TextRenderer.bytes(rate)).append("/s");
+        out.append(", ").append(ByteSize.format(rate)).append("/s");
         if (total >= 0 && rate > 0) {
             out.append(", ")
                     .append((Math.max(0, total - done) + rate - 1) / rate)

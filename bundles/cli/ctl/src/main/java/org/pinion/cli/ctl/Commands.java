@@ -42,7 +42,7 @@ final class Commands {
         this.distribution = distribution;
     }
 
-    /** The commands with logic of their own whose path or alias has that first word. It reads no file. */
+    /** The commands with logic of their own whose path has that first word. It reads no file. */
     List<Command<CommandRun>> builtIn(String first) {
         return switch (first) {
             case Completion.NAME -> List.of(Completion.command());

@@ -40,16 +40,7 @@ final class GlobalOptions {
         List<Option> free = new ArrayList<>();
         for (Option option : Ctl.GLOBAL) {
             if (!taken.contains(option.name()) && (!connected || LOCAL.contains(option.name()))) {
-                List<String> names = new ArrayList<>(option.names());
-                names.removeAll(taken);
-                free.add(new Option(
-                        names,
-                        option.kind(),
-                        option.otherwise(),
-                        option.description(),
-                        option.words(),
-                        option.format(),
-                        option.hidden()));
+                free.add(option.without(taken));
             }
         }
         return free;

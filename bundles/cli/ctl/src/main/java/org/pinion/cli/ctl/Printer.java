@@ -16,11 +16,10 @@ package org.pinion.cli.ctl;
 import java.io.PrintStream;
 import java.time.InstantSource;
 import org.pinion.client.TerminalText;
-import org.pinion.client.catalogue.ByteOutput;
 import org.pinion.client.catalogue.Output;
 
 /** Standard output, which is flushed when it was not for a while: a stream's items appear as they come. */
-final class Printer implements Output, ByteOutput {
+final class Printer implements Output {
     private static final long FLUSH_MILLIS = 20;
 
     private final PrintStream out;

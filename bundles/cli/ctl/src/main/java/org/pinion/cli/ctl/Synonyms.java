@@ -38,8 +38,9 @@ final class Synonyms {
             anonymous, anonymous set = buckets set --public
             deploy, name publish, names publish, names add, names create = publish
             unpublish = names rm
-            follow, subscribe = follows add
-            unfollow, unsubscribe = follows rm
+            follow, subscribe, pin follow = follows add
+            following, pin following = follows ls
+            unfollow, unsubscribe, pin unfollow = follows rm
             dag export = get --car
             dag import = add --format car
             swarm peers = peers ls
@@ -80,7 +81,8 @@ final class Synonyms {
             alias, profile = contexts
             invite = invitations
             drive, volume = disks
-            blocklist, blacklist = denylist
+            block, blocklist, blacklist = denylist
+            failed = failures
             bundle, extension = plugins
             task = jobs
             """);

@@ -14,7 +14,6 @@
 package org.pinion.cli.ctl;
 
 import org.jspecify.annotations.Nullable;
-import org.pinion.client.command.Option;
 import org.pinion.client.command.UsageErrors;
 
 /** The command line cannot be understood: the help is shown. */
@@ -32,8 +31,8 @@ final class UsageException extends RuntimeException {
         }
 
         @Override
-        public RuntimeException invalid(Option option, String value, String why) {
-            return new UsageException("invalid value \"" + value + "\" for flag -" + option.name() + ": " + why);
+        public RuntimeException invalid(String name, String value, String why) {
+            return new UsageException("invalid value \"" + value + "\" for flag -" + name + ": " + why);
         }
     };
 

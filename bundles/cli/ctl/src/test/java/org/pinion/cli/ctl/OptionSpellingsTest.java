@@ -41,7 +41,6 @@ class OptionSpellingsTest {
     @ParameterizedTest
     @CsvSource({
         "rebalance start --dry-run, ?plan=true",
-        "rebalance start --plan, ?plan=true",
         "follows add --min-copies 2, ?replication-min=2",
         "follows add --replication-min 2 --max-copies 3, ?replication-min=2&replication-max=3",
         "follows add --copies 2, ?replication-min=2&replication-max=2",
@@ -75,7 +74,7 @@ class OptionSpellingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--min-copies, -min-copies", "--rmin, -replication-min"})
+    @CsvSource({"--min-copies, -min-copies", "--rmin, -rmin"})
     void anErrorUsesTheNameThatItsUserKnows(String typed, String named) {
         assertThat(bench.run("pin", "add", typed, "x")).isOne();
         assertThat(bench.out).startsWith("Incorrect Usage: invalid value \"x\" for flag " + named + ": ");

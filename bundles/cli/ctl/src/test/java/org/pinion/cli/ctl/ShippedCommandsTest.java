@@ -88,12 +88,6 @@ class ShippedCommandsTest {
     }
 
     @Test
-    void aBuiltInCommandKeepsItsOldSpelling() {
-        assertThat(bench.run("name", "rollback", "--help")).isZero();
-        assertThat(bench.out).contains("ctl names rollback");
-    }
-
-    @Test
     void aMistypedVerbDoesNotRunTheAliasOfItsGroup() {
         bench.terminal = new Terminal(true, true, false, 0, 0);
         assertThat(bench.run("failures", "lst")).isEqualTo(3);

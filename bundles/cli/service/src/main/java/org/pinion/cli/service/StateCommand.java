@@ -230,9 +230,7 @@ final class StateCommand {
                 description = "allocate every pin to these peer IDs, separated by commas")
         private String allocations = "";
 
-        @Option(
-                names = {"--skip-invalid", "--partial"},
-                description = "skip and report lines that are not valid pins")
+        @Option(names = "--skip-invalid", description = "skip and report lines that are not valid pins")
         private boolean partial;
 
         @Option(names = "--records", description = "file with the cluster records, in place of FILE.records")

@@ -73,7 +73,8 @@ class PrivateStateTest {
 
         assertThat(run("public", "state", "import", "-f", export)).isNotZero();
         assertThat(output).contains("nothing was imported", "cluster.private");
-        assertThat(run("public", "state", "import", "-f", "--partial", export)).isNotZero();
+        assertThat(run("public", "state", "import", "-f", "--skip-invalid", export))
+                .isNotZero();
         assertThat(output).contains("nothing was imported");
         succeed("public", "state", "export");
         assertThat(output).doesNotContain("QmYyQSo1");

@@ -22,14 +22,13 @@ import org.apache.felix.service.command.Process;
 import org.apache.karaf.shell.api.console.Session;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.TerminalText;
-import org.pinion.client.catalogue.ByteOutput;
 import org.pinion.client.catalogue.Output;
 
 /**
  * Where a command prints to. On a terminal, what others wrote cannot command it, statuses have colours, and what is
  * longer than a screen stops after each one. For one thread.
  */
-final class Screen implements Output, ByteOutput {
+final class Screen implements Output {
     private static final String MORE = "-- more: space = next screen, enter = next line, a = all, q = quit --";
 
     /** The terminal behind a screen. */

@@ -13,7 +13,6 @@
  */
 package org.pinion.cli.shell;
 
-import org.pinion.client.command.Option;
 import org.pinion.client.command.UsageErrors;
 
 /** Ends a command with a message and an exit status. */
@@ -41,8 +40,8 @@ final class ShellFailure extends RuntimeException {
         }
 
         @Override
-        public RuntimeException invalid(Option option, String value, String why) {
-            return usage("invalid value \"" + value + "\" for option --" + option.name() + ": " + why);
+        public RuntimeException invalid(String name, String value, String why) {
+            return usage("invalid value \"" + value + "\" for option --" + name + ": " + why);
         }
     };
 

@@ -45,7 +45,7 @@ final class ShellHistory extends DefaultHistory {
     @Override
     public boolean isPersistable(Entry entry) {
         String line = entry.line();
-        // Both "webhooks add" and "webhooks-add" run a command.
+        // Both "webhooks create" and "webhooks-create" run a command.
         String dashed = line.replaceAll("\\s+", "-");
         return Redaction.redact(line).equals(line)
                 && !namesSecret(line)

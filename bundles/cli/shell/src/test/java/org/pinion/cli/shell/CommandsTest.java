@@ -137,7 +137,7 @@ class CommandsTest {
                     new PinsetImport.Progress(1, 0, 0, 0, 0, 0, List.of(), false),
                     new PinsetImport.Progress(2, 3, 4, 0, 5, 1, List.of("line 7 is no pin"), true)));
         });
-        assertThat(peer.run("state-import", "--dry-run", "--partial", file.toString()))
+        assertThat(peer.run("state-import", "--dry-run", "--skip-invalid", file.toString()))
                 .isEqualTo("left out: line 7 is no pin\n"
                         + "would be added: 2, changed: 3, removed: 0, unchanged: 4, expired: 5\n");
         assertThatThrownBy(() -> peer.run("state-import")).hasMessageContaining("needs the name of a file");

@@ -71,7 +71,6 @@ final class FailureEndpoints implements EndpointProvider {
                         .parameters(REASON, Parameter.query("limit", limit, "The most pins to list; 0 lists all"))
                         .response(Documents.lines(FailedPin.class))
                         .command(EndpointCommand.of("failures ls")
-                                .alias("failed")
                                 .example("{}", "lists the failed pins with their reasons")
                                 .example("{} --reason deadline", "lists those that are no longer retried")
                                 .describedAs(
@@ -94,7 +93,6 @@ final class FailureEndpoints implements EndpointProvider {
                         .parameters(CID, REASON)
                         .response(Documents.lines(FailedPinOutcome.class))
                         .command(EndpointCommand.of("failures retry", "cid")
-                                .alias("failed retry")
                                 .example("{}", "retries all failed pins")
                                 .example("{} photos", "retries the pin named photos")
                                 .shownAs("{message}"))
@@ -112,7 +110,6 @@ final class FailureEndpoints implements EndpointProvider {
                                         "Also drop pins that have a copy, or may have one; this deletes those copies"))
                         .response(Documents.lines(FailedPinOutcome.class))
                         .command(EndpointCommand.of("failures rm", "cid")
-                                .alias("failed drop")
                                 .example("{} photos", "unpins the failed pin named photos")
                                 .example("{} --reason deadline", "unpins those that are no longer retried")
                                 .describedAs(

@@ -29,6 +29,21 @@ public final class ByteSize {
 
     private ByteSize() {}
 
+    /** A size as IPFS Cluster and Kubo print it: {@code 7 B}, {@code 9.8 GB}, {@code 83 MB}. */
+    public static String format(long bytes) {
+        if (bytes < 1000) {
+            return bytes + " B";
+        }
+        int unit = 0;
+        double scaled = (double) bytes / 1000;
+        for (; scaled >= 1000; unit++) {
+            scaled /= 1000;
+        }
+        double rounded = Math.floor(scaled * 10 + 0.5) / 10;
+        return (rounded < 10 ? Double.toString(rounded) : Long.toString((long) Math.rint(rounded))) + " "
+                + "kMGTPE".charAt(unit) + "B";
+    }
+
     /** Whether a text is a size. */
     public static boolean isOne(String text) {
         return BYTES.matcher(text).matches();

@@ -123,7 +123,6 @@ public final class SealingComponent {
                         .sensitive()
                         .response(Documents.json(RecoverySecret.class))
                         .command(EndpointCommand.of("secrets recovery")
-                                .alias("secret recovery")
                                 .example("{}", "prints the secret; store it apart from the backups")
                                 .shownAs("{secret}"))
                         .jsonOf((self, call) -> self.shown(self.keyrings.get().recoverySecret())),

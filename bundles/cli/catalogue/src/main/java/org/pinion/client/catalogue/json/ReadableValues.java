@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Pattern;
-import org.pinion.client.TextRenderer;
+import org.pinion.spi.config.internal.ByteSize;
 
 /**
  * Sizes and times as a terminal shows them. The name of a field decides, so that a pin that is named like a time keeps its name.
@@ -48,7 +48,7 @@ public final class ReadableValues {
 
     /** A number of bytes with its unit, such as {@code 1.5 GB}; any other text unchanged. */
     public static String size(String text) {
-        return text.matches("[0-9]{1,18}") ? TextRenderer.bytes(Long.parseLong(text)) : text;
+        return text.matches("[0-9]{1,18}") ? ByteSize.format(Long.parseLong(text)) : text;
     }
 
     /** A time in at most two units, such as {@code 3h5m ago} or {@code in 30d}. Empty for Go's zero time, which means none. */

@@ -79,7 +79,6 @@ public final class FollowEndpoints implements EndpointProvider {
                                         stops resolving or its content cannot be fetched, all versions stay, and the cluster reports \
                                         follow-failing.
                                         """)
-                                .alias("pin follow")
                                 .example(
                                         "{} --keep 2 /ipns/docs.example.org",
                                         "keeps the last two versions of that site")
@@ -90,7 +89,6 @@ public final class FollowEndpoints implements EndpointProvider {
                         .permission(Permission.READ)
                         .response(Documents.lines(Follow.class))
                         .command(EndpointCommand.of("follows ls")
-                                .alias("pin following")
                                 .example("{}", "shows whether each one is up to date")
                                 .column("NAME", "name")
                                 .column("STATE", "state")
@@ -109,7 +107,6 @@ public final class FollowEndpoints implements EndpointProvider {
                                 .asRequired())
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("follows rm", "name")
-                                .alias("pin unfollow")
                                 .example("{} /ipns/docs.example.org", "stops keeping that site")
                                 .shownAs("{message}"))
                         .jsonOf(FollowEndpoints::unfollow));

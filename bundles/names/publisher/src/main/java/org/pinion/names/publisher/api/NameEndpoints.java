@@ -125,7 +125,6 @@ public final class NameEndpoints implements EndpointProvider {
                                 Permission.READ)
                         .response(Documents.lines(Name.class))
                         .command(EndpointCommand.of("names ls")
-                                .alias("name ls")
                                 .describedAs("""
 A name such as blog@alice belongs to that user, who can leave out the ending. After \
 "config set access.selfservice.names 5", each user with the role own can publish five of them.
@@ -142,7 +141,6 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                         .parameters(NameRequests.NAME)
                         .response(Documents.json(Name.class))
                         .command(EndpointCommand.of("names show", "name")
-                                .alias("name show")
                                 .example("{} blog", "shows its address, live version and options"))
                         .jsonOf(NameEndpoints::show),
                 scoped(
@@ -158,7 +156,6 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                                         Shows the last 100 versions, and the failed publishes of the last week. Each switch, including a \
                                         rollback, gets the next number.
                                         """)
-                                .alias("name history")
                                 .example("{} blog", "shows who published which version")
                                 .column("TIME", "time")
                                 .column("STATE", "state")
@@ -231,7 +228,6 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
                                         Publishing again gives the same address. Other nodes resolve the last record until it expires. The \
                                         versions are unpinned unless they have another owner; to keep one, run "pin add CID" first.
                                         """)
-                                .alias("name rm")
                                 .example("{} blog", "takes the site offline")
                                 .shownAs("{message}"))
                         .jsonOf(NameEndpoints::remove));
@@ -334,7 +330,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
         NameVersion target = (isChosen ? chosen(call, history, label) : history.previousKept())
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.NOT_FOUND,
-                        name + " has no " + (isChosen ? "version " + label : "earlier version") + "; \"name history "
+                        name + " has no " + (isChosen ? "version " + label : "earlier version") + "; \"names history "
                                 + name + "\" lists its versions"));
         if (!history.kept().contains(target.cid()) && !switches.pins().isPinned(target.cid())) {
             throw new HttpStatusException(

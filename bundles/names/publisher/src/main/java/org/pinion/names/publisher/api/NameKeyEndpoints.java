@@ -101,7 +101,6 @@ public final class NameKeyEndpoints implements EndpointProvider {
                         .parameters(NameRequests.NAME)
                         .response(Documents.json(CommandResult.class))
                         .command(EndpointCommand.of("names rm-key", "name")
-                                .alias("name rm-key")
                                 .example("{} blog", "gives up the address of blog")
                                 .shownAs("{message}"))
                         .jsonOf(NameKeyEndpoints::deleteKeys));

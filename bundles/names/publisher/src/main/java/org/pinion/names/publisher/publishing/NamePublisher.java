@@ -277,7 +277,7 @@ public final class NamePublisher {
     /** The failure for a name that does not exist. A released ctl tells it from a missing route by the spelling {@code name}. */
     public static ClusterException unknown(String name) {
         return new ClusterException(
-                ErrorCode.NOT_FOUND, "the cluster does not publish " + name + "; \"name ls\" lists its names");
+                ErrorCode.NOT_FOUND, "the cluster does not publish " + name + "; \"names ls\" lists its names");
     }
 
     private void announce(String type, String name, String message) {

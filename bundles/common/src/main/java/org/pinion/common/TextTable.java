@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.client;
+package org.pinion.common;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +42,38 @@ public final class TextTable {
         this.limit = limit;
     }
 
+    /**
+     * Aligns complete rows, and returns a line for each. The last cell of a row is not padded.
+     *
+     * @param gap the fewest blanks between two cells
+     * @param minWidth of each column, with its gap
+     */
+    public static List<String> align(List<List<String>> rows, int gap, int minWidth) {
+        int[] widths = widest(rows, minWidth - gap);
+        return rows.stream().map(row -> join(row, widths, gap)).toList();
+    }
+
+    /** Appends blanks up to a number of code points. */
+    public static String pad(String text, int width) {
+        return text + " ".repeat(Math.max(0, width - length(text)));
+    }
+
+    private static int[] widest(List<List<String>> rows, int atLeast) {
+        int[] widths = new int[rows.isEmpty() ? 0 : rows.get(0).size()];
+        for (List<String> row : rows) {
+            Arrays.setAll(widths, i -> Math.max(Math.max(atLeast, widths[i]), length(row.get(i))));
+        }
+        return widths;
+    }
+
+    private static String join(List<String> cells, int[] widths, int gap) {
+        StringBuilder out = new StringBuilder();
+        for (int i = 0; i < widths.length - 1; i++) {
+            out.append(pad(cells.get(i), widths[i])).append(" ".repeat(gap));
+        }
+        return out.append(cells.get(widths.length - 1)).toString();
+    }
+
     /** Adds a row, and gives what can be printed by now. */
     public String add(List<String> row) {
         if (widths.length > 0) {
@@ -56,20 +88,16 @@ public final class TextTable {
         if (widths.length > 0 || kept.isEmpty()) {
             return "";
         }
+        kept.add(0, header);
         widths = widths();
-        StringBuilder out = new StringBuilder(line(header));
+        StringBuilder out = new StringBuilder();
         kept.forEach(row -> out.append(line(row)));
         kept.clear();
         return out.toString();
     }
 
     private int[] widths() {
-        int[] widest = header.stream().mapToInt(TextTable::length).toArray();
-        for (List<String> row : kept) {
-            for (int i = 0; i < widest.length; i++) {
-                widest[i] = Math.max(widest[i], length(row.get(i)));
-            }
-        }
+        int[] widest = widest(kept, 0);
         int left = limit - GAP * (widest.length - 1);
         while (limit > 0 && Arrays.stream(widest).sum() > left) {
             int most = 0;
@@ -90,11 +118,7 @@ public final class TextTable {
             String cell = row.get(i);
             cells.add(limit == 0 ? cell : cut(cell, widths[i]));
         }
-        StringBuilder out = new StringBuilder();
-        for (int i = 0; i < widths.length; i++) {
-            out.append(cells.get(i)).append(" ".repeat(Math.max(0, widths[i] - length(cells.get(i))) + GAP));
-        }
-        return out.toString().stripTrailing() + "\n";
+        return join(cells, widths, GAP).stripTrailing() + "\n";
     }
 
     /** Ids differ at their ends, so those lose their middle; other text loses its end. */
