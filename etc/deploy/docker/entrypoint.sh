@@ -55,9 +55,8 @@ case ${1:-} in
             family=ip4 authority=$host
             [[ $host != *:* ]] || family=ip6 authority=[$host]
             ready=$(probe "$authority" /health/ready) || continue
-            # Earlier releases name themselves only at /id, where the first ID is the peer's.
-            header='x-pinion-peer-id: ([[:alnum:]]+)' field='"id": *"([[:alnum:]]+)"'
-            if [[ $ready =~ $header || $(probe "$authority" /id) =~ $field ]]; then
+            header='x-pinion-peer-id: ([[:alnum:]]+)'
+            if [[ $ready =~ $header ]]; then
                 echo "/$family/$host/tcp/9096/p2p/${BASH_REMATCH[1]}"
             fi
         done | paste -sd,

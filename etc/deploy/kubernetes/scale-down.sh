@@ -36,22 +36,21 @@ at() { kube exec "ipfs-cluster-$1" -- ipfs-cluster-service shell "cluster:$2" "$
 
 replicas=$(kube get statefulset ipfs-cluster --output jsonpath='{.spec.replicas}')
 ids=()
-# All peers that go are marked first, so that no pin moves to one of them. Earlier releases lack the command, and the
-# removal below drains without it.
+# All peers that go are marked first, so that no pin moves to one of them. If that fails, the removal below still drains.
 for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
     ids[last]=$(kube exec "ipfs-cluster-$last" -- ipfs-cluster-service id)
     at 0 peers-drain "${ids[last]}" || true
 done
 for ((last = replicas - 1; last >= wanted && last > 0; last--)); do
     peer=${ids[last]}
-    # The command returns when other peers have pinned everything. Under crdt, earlier releases then fail with these words;
+    # The command returns when other peers have pinned everything. For a peer of IPFS Cluster under crdt, it then fails with these words;
     # any other failure means that the peer is still needed. The cluster secret stays, because later pods get it from the Secret.
     if ! said=$(at 0 peers-rm --keep-secrets "$peer" 2>&1) && [[ $said != *"cannot remove peers"* ]]; then
         echo "$said" >&2
         echo "ipfs-cluster-$last stays and keeps draining; ipfs-cluster-ctl peers resume $peer ends that" >&2
         exit 1
     fi
-    # Releases that do not drain give the same answer. A listing that fails ends the script.
+    # No pin may be left. A listing that fails ends the script.
     left=$(at 0 pin-ls | { grep -c "Allocations: .*$peer" || true; })
     if [ "$left" != 0 ]; then
         echo "ipfs-cluster-$last stays: $left pins are still allocated to it; run this again when they have moved" >&2

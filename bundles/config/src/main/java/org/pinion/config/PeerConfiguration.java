@@ -146,6 +146,9 @@ public final class PeerConfiguration {
         }
         PeerSecrets secrets = new PeerSecrets(identity, clusterSecrets);
         first.selection().store().ifPresent(store -> events.datastore(store.factory(), store.section()));
+        if (first.selection().store().isEmpty()) {
+            registrations.add(MigrationHook.register(context));
+        }
         // Another Karaf has its own start levels, and the training run's bundle cache serves peers with any choice.
         if (context.getProperty(DaemonFlags.DAEMON) != null && context.getProperty("pinion.training") == null) {
             standby.open(first.selection().needed().values());

@@ -34,7 +34,6 @@ import org.pinion.config.init.PeerInitializer;
 import org.pinion.config.listeners.BindCheck;
 import org.pinion.config.load.ComponentSelection;
 import org.pinion.config.load.DaemonFlags;
-import org.pinion.config.load.FeatureFile;
 import org.pinion.config.load.FeatureSelection;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.view.EffectiveSettings;
@@ -121,18 +120,6 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
                 selection.needed(),
                 selection.features().installed(),
                 loaded.marks().ofContent());
-    }
-
-    @Override
-    public void changeFeatures(
-            Path folder, Map<String, String> environment, Map<String, String> flags, List<String> entries)
-            throws IOException {
-        DaemonFlags daemon = DaemonFlags.of(flags::get);
-        LoadedConfig loaded = LoadedConfig.of(folder, environment, daemon);
-        FeatureFile file = new FeatureFile(loaded, daemon);
-        file.write(file.stored(ComponentSelection.of(loaded, daemon).features().choice())
-                .with(entries)
-                .entries());
     }
 
     @Override

@@ -34,6 +34,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.migration.InvitationLines;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.NetworkSecret;
@@ -48,8 +49,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The unexpired invitations of this peer, in a file that only its owner can read. A change is visible only once it is durable.
  * Each line is {@code ID KEY EXPIRES USED_BY STATE SECRETS CREATOR}, with a dash for nobody and for no secret, and without the creator for the
- * operator. Lines of 0.1.0 end after
- * {@code USED_BY}. Thread-safe; changes block on the disk.
+ * operator. Thread-safe; changes block on the disk.
  */
 final class InvitationStore {
     static final int MAX_OPEN = 100;
@@ -95,21 +95,19 @@ final class InvitationStore {
                     + (creator.isOperator() ? "" : " " + creator.encode()) + "\n";
         }
 
-        /** Nothing is known of the peer that used an invitation of 0.1.0, so it gets no retry. */
-        private static Entry parse(String line, Set<String> current) {
+        private static Entry parse(String line) {
             String[] fields = line.split(" ", -1);
-            if (fields.length != 4 && fields.length != 6 && fields.length != 7) {
+            if (fields.length != 6 && fields.length != 7) {
                 throw new IllegalArgumentException("wrong number of fields");
             }
             PeerId usedBy = fields[3].equals(NONE) ? null : PeerId.parse(fields[3]);
-            boolean old = fields.length == 4;
-            Set<String> secrets = old ? current : fields[5].equals(NONE) ? Set.of() : Set.of(fields[5].split(",", -1));
+            Set<String> secrets = fields[5].equals(NONE) ? Set.of() : Set.of(fields[5].split(",", -1));
             return new Entry(
                     fields[0],
                     NetworkSecret.ofHex(fields[1]),
                     Instant.parse(fields[2]),
                     usedBy,
-                    old ? usedBy != null : !fields[4].equals(NONE),
+                    !fields[4].equals(NONE),
                     secrets,
                     fields.length == 7 ? Creator.decode(fields[6]) : Creator.OPERATOR);
         }
@@ -122,10 +120,11 @@ final class InvitationStore {
         this.secrets = secrets;
         try {
             List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
-            List<Entry> read = lines.stream()
-                    .map(line -> Entry.parse(line, secretDigests()))
+            List<String> current = lines.stream()
+                    .map(line -> InvitationLines.upgrade(line, secretDigests()))
                     .toList();
-            if (lines.stream().anyMatch(line -> line.split(" ", -1).length == 4)) {
+            List<Entry> read = current.stream().map(Entry::parse).toList();
+            if (!current.equals(lines)) {
                 // They are bound to the secrets of this start, also after a rotation and a restart.
                 save(read);
             }

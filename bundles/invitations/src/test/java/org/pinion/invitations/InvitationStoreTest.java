@@ -18,6 +18,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.testkit.fakes.Stubs.stub;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.peer;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +66,20 @@ class InvitationStoreTest {
         executors.advance(HOUR);
         InvitationStore.Entry entry = store.create(HOUR, Creator.OPERATOR);
         assertThat(store.open()).containsExactly(entry);
+    }
+
+    @Test
+    void linesWithoutSecretsAreBoundToThePresentOnesAndAUsedOneGetsNoRetry(@TempDir Path folder) throws IOException {
+        String keyAndEnd =
+                " " + "ab".repeat(32) + " " + executors.clock().instant().plus(HOUR) + " ";
+        Path file = Files.write(
+                folder.resolve("invitations"), List.of("open" + keyAndEnd + "-", "used" + keyAndEnd + peer(1)));
+
+        store = open(folder, executors);
+
+        assertThat(store.open()).extracting(InvitationStore.Entry::id).containsExactly("open");
+        assertThat(store.find("used").orElseThrow().joined()).isTrue();
+        assertThat(Files.readAllLines(file)).hasSize(2).allMatch(line -> line.split(" ", -1).length == 6);
     }
 
     @Test

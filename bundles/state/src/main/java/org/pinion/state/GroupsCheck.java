@@ -38,7 +38,7 @@ final class GroupsCheck {
 
     /** Whether the rows differ from the added pins. Groups that the peer has yet to build do not count. */
     boolean differs() {
-        if (!Arrays.equals(StoredPins.INDEXES.get(store), StoredPins.THIS_INDEXES) || GroupBuild.ROW.exists(store)) {
+        if (!Arrays.equals(StoredPins.INDEXES.get(store), StoredPins.THIS_INDEXES)) {
             return false;
         }
         LongAdder totals = new LongAdder();

@@ -13,7 +13,6 @@
  */
 package org.pinion.state;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -27,7 +26,6 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -41,12 +39,6 @@ import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.state.internal.RemovedPins;
-import org.pinion.toolkit.job.Job;
-import org.pinion.toolkit.job.JobRun;
-import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.Next;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The pin set over whatever datastore there is now. While there is none, calls wait for it as {@link Part#get} does.
@@ -63,7 +55,6 @@ import org.slf4j.LoggerFactory;
         })
 public final class PinStateComponent
         implements PinState, PinStateWriter, PinIndexes, PinFinder, RemovedPins, PinChanges, PinGroups {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.state");
 
     /** One scan serves a page of 1,000 pins and what its reader fetches ahead. */
     private static final int FIRST_SORTED_BATCH = 2048;
@@ -74,8 +65,6 @@ public final class PinStateComponent
     private final Part<PinSizes> sizes;
     private final AliasSearch aliases;
     private volatile @Nullable Opened opened;
-    private @Nullable Job indexing;
-    private long grouped;
 
     /** The pin set of a datastore. */
     private record Opened(Datastore store, StoredPins pins) {}
@@ -108,38 +97,8 @@ public final class PinStateComponent
         if (last == null || last.store != present) {
             last = new Opened(present, StoredPins.open(present, codec));
             opened = last;
-            if (!last.pins.hasGroups()) {
-                LOG.info("building the index by holder of {} pins in the background", last.pins.size());
-                startIndexing();
-            }
         }
         return last.pins;
-    }
-
-    private void startIndexing() {
-        if (indexing == null) {
-            indexing = Job.define(
-                            "pins.index",
-                            JobScope.EVERY_PEER,
-                            parts,
-                            parts.of(Executors.class).get())
-                    .needs(store)
-                    .paced(1, Duration.ofSeconds(1))
-                    .build(this::buildGroups);
-        }
-        indexing.wake();
-    }
-
-    private Next buildGroups(JobRun run) {
-        StoredPins pins = stored();
-        grouped += pins.buildGroups();
-        if (pins.hasGroups()) {
-            LOG.info("the index by holder is complete");
-            run.progress("");
-            return Next.IDLE;
-        }
-        run.progress(grouped + " of at most " + pins.size() + " pins");
-        return Next.NOW;
     }
 
     @Override

@@ -125,12 +125,11 @@ public final class PinsCheck implements OfflineCheck {
     }
 
     private void makeAgain(Datastore store, long pins) {
-        byte[] size = ByteBuffer.allocate(Long.BYTES).putLong(pins).array();
+        byte[] size = StateHead.withoutLog(pins).writeTo(new byte[StateHead.BYTES]);
         store.write(
                 new WriteBatch(Purpose.RECORDS)
                         .put(StoredPins.SIZE, size)
                         .delete(StoredPins.INDEXES)
-                        .delete(GroupBuild.ROW)
                         .deleteRange(Space.INDEX, START, StoredPins.END),
                 Durability.SYNC);
         StoredPins.open(store, codec);

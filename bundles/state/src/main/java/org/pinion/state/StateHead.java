@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one row that every change of the pin set updates: four numbers of 8 bytes, big endian. Earlier releases read and write only the first.
+ * The one row that every change of the pin set updates: four numbers of 8 bytes, big endian.
  *
  * @param size the number of pins
  * @param epoch of the change log
@@ -28,12 +28,13 @@ import org.jspecify.annotations.Nullable;
 record StateHead(long size, long epoch, long first, long end) {
     static final int BYTES = 4 * Long.BYTES;
 
-    /** Reads the row. One that is missing or was written by an earlier release gives a new epoch. */
+    /** Reads the row. One that is missing gives a new epoch. */
     static StateHead of(byte @Nullable [] row) {
-        ByteBuffer in = ByteBuffer.wrap(row == null ? new byte[Long.BYTES] : row);
-        return in.remaining() < BYTES
-                ? withoutLog(in.getLong())
-                : new StateHead(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        if (row == null) {
+            return withoutLog(0);
+        }
+        ByteBuffer in = ByteBuffer.wrap(row);
+        return new StateHead(in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
     /** A new epoch with an empty log. */

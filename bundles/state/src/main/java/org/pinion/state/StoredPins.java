@@ -77,11 +77,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
             ColumnCodec.BYTES.describedAs("u8"),
             "the version of the indexes, without which they are rebuilt");
     static final byte[] THIS_INDEXES = {3};
-    private static final byte[] INDEXES_WITHOUT_GROUPS = {2};
     static final int PINS_PER_BATCH = 2000;
-
-    /** Up to this size the groups are built when the pin set is opened, which takes a fraction of a second. */
-    private static final int MAX_GROUPED_AT_ONCE = 20_000;
 
     /** Above every key of the spaces that the pin set and the consensus use: those start with ASCII or a CID. */
     static final byte[] END = {(byte) 0xff};
@@ -95,27 +91,22 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
     private final RemovalJournal journal;
     private final Map<Cid, Optional<Pin>> staged = new HashMap<>();
     private final GroupWriter groups;
-    private final GroupBuild build;
-    private final boolean upgraded;
     private volatile StateHead head;
     private StateHead stagedHead;
     private byte @Nullable [] stagedHeadRow;
     private boolean stagedClear;
     private boolean indexed;
-    private boolean hasTurn;
+    private boolean isStaging;
 
     private StoredPins(Datastore store, PinCodec codec) {
         this.store = store;
         this.codec = codec;
         StateHead stored = StateHead.of(SIZE.get(store));
-        byte[] version = INDEXES.get(store);
-        upgraded = Arrays.equals(version, INDEXES_WITHOUT_GROUPS);
-        build = new GroupBuild(upgraded ? NOTHING : GroupBuild.ROW.get(store));
-        // An earlier release leaves no trace in an empty pin set.
-        head = upgraded ? StateHead.withoutLog(stored.size()) : stored.size() == 0 ? stored.inNewEpoch() : stored;
+        // A new epoch makes the components rebuild what they derive, which costs nothing in an empty pin set.
+        head = stored.size() == 0 ? stored.inNewEpoch() : stored;
         stagedHead = head;
         groups = new GroupWriter(store);
-        indexed = Arrays.equals(version, THIS_INDEXES);
+        indexed = Arrays.equals(INDEXES.get(store), THIS_INDEXES);
         search = new PinSearch(store, this, PinSearch.MAX_SORTED);
         journal = new RemovalJournal(store, codec);
     }
@@ -131,18 +122,8 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
      */
     static StoredPins open(Datastore store, PinCodec codec) {
         StoredPins pins = openForExport(store, codec);
-        if (pins.size() > 0 && !pins.indexed && !pins.upgraded) {
+        if (pins.size() > 0 && !pins.indexed) {
             pins.makeIndexes();
-            pins = new StoredPins(store, codec);
-        }
-        try {
-            while (!pins.hasGroups()
-                    && pins.size() <= MAX_GROUPED_AT_ONCE
-                    && !Thread.currentThread().isInterrupted()) {
-                pins.buildGroups();
-            }
-        } catch (ClusterException e) {
-            LOG.warn("the index by holder is built later: {}", e.getMessage());
         }
         return pins;
     }
@@ -162,57 +143,28 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
         return new StoredPins(store, codec);
     }
 
-    /** Builds the {@link IndexRows}, which are missing or of another version. */
+    /** Builds the {@link IndexRows} and the {@link GroupRows}, and begins a new epoch. */
     private void makeIndexes() {
         LOG.info("making the indexes of {} pins", size());
         WriteBatch batch = new WriteBatch(Purpose.RECORDS).delete(INDEXES).deleteRange(Space.INDEX, NOTHING, END);
-        try (Cursor<Pin> all = list(null)) {
+        groups.cleared();
+        try (Cursor<Pin> all = CorruptDataException.skipIn(list(null))) {
             int count = 0;
             for (Pin pin = all.next(); pin != null; pin = all.next()) {
                 for (byte[] row : IndexRows.of(pin)) {
                     batch.put(Space.INDEX, row, NOTHING);
                 }
+                groups.change(batch, pin.cid(), null, pin);
                 if (++count % PINS_PER_BATCH == 0) {
                     store.write(batch, Durability.LATER);
+                    groups.written();
                     batch = new WriteBatch(Purpose.RECORDS);
                 }
             }
         }
-        store.write(batch.put(INDEXES, INDEXES_WITHOUT_GROUPS), Durability.SYNC);
-    }
-
-    boolean hasGroups() {
-        return build.isComplete();
-    }
-
-    /** Adds the next pins to the groups, and returns how many. It may run beside the writer, and leaves the disk's reserve to it. */
-    int buildGroups() {
-        if (hasGroups() || !build.tryTakeTurn()) {
-            return 0;
-        }
-        try {
-            WriteBatch batch = new WriteBatch(Purpose.CONTENT);
-            stageHead(batch, head);
-            if (build.lastPassed() == null) {
-                groups.cleared();
-            }
-            List<Pin> pins =
-                    CorruptDataException.skipIn(list(build.lastPassed())).take(PINS_PER_BATCH);
-            pins.forEach(pin -> groups.change(batch, pin.cid(), null, pin));
-            build.write(
-                    store,
-                    batch,
-                    pins.size() < PINS_PER_BATCH
-                            ? null
-                            : pins.get(pins.size() - 1).cid());
-            endBatch(true);
-            return pins.size();
-        } catch (RuntimeException e) {
-            endBatch(false);
-            throw e;
-        } finally {
-            build.endTurn();
-        }
+        stageHead(batch, StateHead.withoutLog(size()));
+        store.write(batch, Durability.SYNC);
+        endBatch(true);
     }
 
     @Override
@@ -228,7 +180,6 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public Cursor<Group> groups(@Nullable Key after) {
-        build.requireComplete();
         return GroupRows.groups(store, after);
     }
 
@@ -319,7 +270,6 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public Cursor<Pin> pins(Key group, @Nullable Cid after) {
-        build.requireComplete();
         // A pin may have left the group since the scan began.
         return pins(GroupRows.members(store, group, after), cid -> get(cid).orElse(null))
                 .filter(pin -> group.equals(GroupRows.groupOf(pin)));
@@ -370,9 +320,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
         batch.put(Space.PINS, key, encoded);
         rows.forEach(row -> batch.put(Space.INDEX, row, NOTHING));
         staged.put(pin.cid(), Optional.of(pin));
-        if (build.hasPassed(key)) {
-            groups.change(batch, pin.cid(), before.pin, pin);
-        }
+        groups.change(batch, pin.cid(), before.pin, pin);
         stageHead(batch, ChangeLog.append(batch, stagedHead.plusPins(before.present ? 0 : 1), key));
     }
 
@@ -400,9 +348,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
             UnpinHolds.clear(batch, cid); // it belongs to an earlier removal
         }
         staged.put(cid, Optional.empty());
-        if (build.hasPassed(key)) {
-            groups.change(batch, cid, before.pin, null);
-        }
+        groups.change(batch, cid, before.pin, null);
         stageHead(batch, ChangeLog.append(batch, stagedHead.plusPins(-1), key));
     }
 
@@ -425,7 +371,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public void written() {
-        endTurn(true);
+        endStaging(true);
     }
 
     @Override
@@ -435,24 +381,22 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public void discarded() {
-        endTurn(false);
+        endStaging(false);
     }
 
     private void begin(WriteBatch batch) {
-        if (!hasTurn) {
-            build.takeTurn();
-            hasTurn = true;
+        if (!isStaging) {
+            isStaging = true;
             stageHead(batch, head);
         }
     }
 
-    private void endTurn(boolean written) {
-        if (hasTurn) {
+    private void endStaging(boolean written) {
+        if (isStaging) {
             endBatch(written);
             stagedClear = false;
             staged.clear();
-            hasTurn = false;
-            build.endTurn();
+            isStaging = false;
         }
     }
 
@@ -475,9 +419,6 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
             row = new byte[StateHead.BYTES];
             stagedHeadRow = row;
             batch.put(SIZE, row);
-            if (!indexed && upgraded) {
-                GroupBuild.stageStart(batch);
-            }
             if (!indexed) {
                 batch.put(INDEXES, THIS_INDEXES);
             }

@@ -14,11 +14,12 @@
 package org.pinion.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,20 +30,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.common.migration.Migrations;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.ScannedPinIndexes;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.spi.state.internal.PinGroups;
 
@@ -115,6 +113,8 @@ class DerivedRowsTest {
 
         store.rows(Space.INDEX).clear();
         store.rows(Space.META).put(StoredPins.INDEXES.key(), new byte[] {2});
+        store.rows(Space.META).compute(StoredPins.SIZE.key(), (key, head) -> Arrays.copyOf(head, Long.BYTES));
+        Migrations.run(store, "memory", line -> {});
         assertThat(new PinsCheck().check(store, false)).isEmpty();
         pins = open();
 
@@ -124,26 +124,17 @@ class DerivedRowsTest {
     }
 
     @Test
-    void anUpgradedPinSetTakesChangesOnAFullDiskAndBuildsItsGroupsBetweenThem() {
+    void groupsThatWereHalfBuiltAreBuiltAgainInSeveralBatches() {
         WriteBatch many = new WriteBatch();
         IntStream.range(0, 2 * StoredPins.PINS_PER_BATCH + 100)
                 .forEach(n -> pins.put(many, Pin.of(cid(n), PinOptions.NONE)));
         write(many);
-        store.rows(Space.META).put(StoredPins.INDEXES.key(), new byte[] {2});
-        Datastore full = new ForwardingDatastore(store) {
-            @Override
-            public void write(WriteBatch batch, Durability durability) {
-                throw new ClusterException(ErrorCode.STORAGE, "disk full");
-            }
-        };
+        store.rows(Space.INDEX).keySet().removeIf(key -> key[0] == 'h');
+        store.rows(Space.META).put("state/grouped".getBytes(StandardCharsets.US_ASCII), new byte[0]);
 
-        for (int step = 0; step < 3; step++) {
-            pins = StoredPins.open(full, new ProtobufPinCodec());
-            write(randomChanges());
-            assertThatThrownBy(() -> pins.groups(null)).hasMessageContaining("still building");
-            pins = StoredPins.openForExport(store, new ProtobufPinCodec());
-            pins.buildGroups();
-        }
+        Migrations.run(store, "memory", line -> {});
+        pins = open();
+        write(randomChanges());
 
         assertGroupsMatchAScan();
     }

@@ -70,7 +70,7 @@ public final class PinsByHolder {
         return found;
     }
 
-    /** Whether the pin set has an index by holder, and has finished building it. */
+    /** Whether the pin set has an index by holder that can be read. */
     public boolean isIndexed() {
         return index() != null;
     }
@@ -82,7 +82,7 @@ public final class PinsByHolder {
                 index.groups(null).take(1);
             }
             return index;
-        } catch (ClusterException beingBuilt) {
+        } catch (ClusterException unavailable) {
             return null;
         }
     }

@@ -72,7 +72,12 @@ public final class Migrations {
         }
         for (Step step : Step.values()) {
             if (step.number() > format) {
-                new Rewriter(store, step, progress).run(where);
+                Rewriter rows = new Rewriter(
+                        store, where, step.description() + " (format " + step.number() + " of " + LAST + ")", progress);
+                rows.run(() -> {
+                    step.apply(rows);
+                    rows.batch().put(FORMAT, Integer.toString(step.number()));
+                });
             }
         }
     }

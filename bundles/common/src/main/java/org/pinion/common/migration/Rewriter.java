@@ -13,6 +13,7 @@
  */
 package org.pinion.common.migration;
 
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,23 +28,27 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.KeySearch;
 
-/** One run of a {@link Step}: it reads the rows, and writes the step's changes in bounded batches. For one thread. */
+/** One run of a migration: it reads the rows, and writes the changes in bounded batches. For one thread. */
 final class Rewriter {
     private static final int BATCH_BYTES = 256 << 10;
     private static final int ROWS_PER_REPORT = 500_000;
 
     private final Datastore store;
-    private final Step step;
+    private final Object where;
+    private final String doing;
     private final Consumer<String> progress;
 
     /** A peer on a full disk has to start before it can free space, so a migration may use the reserve. */
     private WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
 
     private long rowsRead;
+    private boolean metCorruptRows;
 
-    Rewriter(Datastore store, Step step, Consumer<String> progress) {
+    /** {@code where} names the store for messages, and {@code doing} the work. */
+    Rewriter(Datastore store, Object where, String doing, Consumer<String> progress) {
         this.store = store;
-        this.step = step;
+        this.where = where;
+        this.doing = doing;
         this.progress = progress;
     }
 
@@ -52,24 +57,19 @@ final class Rewriter {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Applies the step, and writes its number in the last batch. */
-    void run(Object where) {
-        progress.accept(title());
+    /** Does the work, and makes its last batch durable. */
+    void run(Runnable work) {
+        progress.accept("migrating the datastore: " + doing);
         try {
-            step.apply(this);
-            store.write(batch.put(Migrations.FORMAT, Integer.toString(step.number())), Durability.SYNC);
-        } catch (ClusterException e) {
+            work.run();
+            sync();
+        } catch (ClusterException | UncheckedIOException e) {
             throw new ClusterException(
                     ErrorCode.STORAGE,
-                    "migrating the datastore in " + where + " stopped at step " + step.number() + ": " + e.getMessage()
+                    "migrating the datastore in " + where + " stopped while " + doing + ": " + e.getMessage()
                             + ". Nothing is lost, and the migration continues when the cause is corrected",
                     e);
         }
-    }
-
-    private String title() {
-        return "migrating the datastore to format " + step.number() + " of " + Migrations.LAST + ": "
-                + step.description();
     }
 
     /** The stored value of a key, without the changes of {@link #batch}; null if there is none or it is corrupt. */
@@ -88,25 +88,40 @@ final class Rewriter {
 
     /** Visits the readable rows whose keys begin with a prefix, which is not empty, as they were after all changes up to this call. */
     void forEach(Space space, String prefix, Consumer<Row> action) {
-        flush();
-        CorruptDataException.skipIn(store.scan(space, key(prefix), KeySearch.endOf(key(prefix))))
+        write(Durability.LATER);
+        CorruptDataException.skipIn(
+                        store.scan(space, key(prefix), KeySearch.endOf(key(prefix))), () -> metCorruptRows = true)
                 .forEach(row -> {
                     if (Thread.currentThread().isInterrupted()) {
                         throw new ClusterException(ErrorCode.UNAVAILABLE, "the peer is stopping");
                     }
                     action.accept(row);
-                    if (batch.bytes() >= BATCH_BYTES) {
-                        flush();
-                    }
+                    writeIfFull();
                     if (++rowsRead % ROWS_PER_REPORT == 0) {
-                        progress.accept(title() + ", " + rowsRead + " rows so far");
+                        progress.accept("migrating the datastore: " + doing + ", " + rowsRead + " rows so far");
                     }
                 });
     }
 
-    private void flush() {
+    /** Whether {@link #forEach} has left out rows. */
+    boolean metCorruptRows() {
+        return metCorruptRows;
+    }
+
+    void writeIfFull() {
+        if (batch.bytes() >= BATCH_BYTES) {
+            write(Durability.LATER);
+        }
+    }
+
+    /** Makes the changes so far durable. The batch must not be empty. */
+    void sync() {
+        write(Durability.SYNC);
+    }
+
+    private void write(Durability durability) {
         if (!batch.isEmpty()) {
-            store.write(batch, Durability.LATER);
+            store.write(batch, durability);
             batch = new WriteBatch(Purpose.MAKING_ROOM);
         }
     }

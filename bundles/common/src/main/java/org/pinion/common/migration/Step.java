@@ -21,7 +21,9 @@ package org.pinion.common.migration;
 enum Step {
     /** It changes no row, but its number keeps 0.4.0 and earlier releases from opening a store that is half converted. */
     CLOSE_TO_EARLIER_RELEASES("closing it to earlier releases"),
-    DELETE_UNUSED_ROWS("deleting the rows that only earlier releases read");
+    DELETE_UNUSED_ROWS("deleting the rows that only earlier releases read"),
+    CONVERT_LAYOUT_MARKS("converting the marks of its layouts"),
+    INDEX_TRASH("indexing the trash");
 
     /** The numbers below it were the formats of 0.4.0 and earlier releases. */
     static final int FIRST = 7;
@@ -45,6 +47,8 @@ enum Step {
         switch (this) {
             case CLOSE_TO_EARLIER_RELEASES -> {}
             case DELETE_UNUSED_ROWS -> UnusedRows.delete(rows);
+            case CONVERT_LAYOUT_MARKS -> LayoutMarks.convert(rows);
+            case INDEX_TRASH -> new TrashIndexing(rows).run();
         }
     }
 }

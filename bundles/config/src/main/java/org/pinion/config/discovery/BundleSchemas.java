@@ -139,16 +139,11 @@ public final class BundleSchemas implements AutoCloseable {
                 .filter(section -> !withoutSchema.contains(section.bundle()))
                 .toList());
         Set<String> skipped = new HashSet<>(withSchema);
-        withoutSchema.stream().filter(name -> !isComponent(name)).forEach(skipped::add);
+        skipped.addAll(withoutSchema);
         JarSchemas jars = new JarSchemas(builder::addFallback, (origin, cause) -> {});
         jars.distribution(skipped);
         jars.deployed(folder);
         return builder.build();
-    }
-
-    /** Pinion's components of earlier releases have no schema, and need the defaults of the distribution's version. */
-    private static boolean isComponent(String bundle) {
-        return Schema.TYPES.stream().anyMatch(type -> bundle.startsWith("org.pinion." + type.replace("_", "") + "."));
     }
 
     private static @Nullable URL resource(Bundle bundle) {

@@ -65,11 +65,8 @@ public record MemberTemplate(
             "provide_strategy",
             "swarm_key");
 
-    /** Sent only if they are set, because 0.1.0 warns of every key that it does not know. */
+    /** Sent only if they are set, so that a public cluster does not lift the restrictions of the invited peer. */
     private static final Set<String> RESTRICTIONS = Set.of("private", "swarm_key");
-
-    /** Under this name 0.1.0 does not find the sections and refuses to join, instead of publishing the content. */
-    private static final String PRIVATE_SECTIONS = "private_sections";
 
     /** The keys that decide whether the cluster's host announces itself to the local network and its router. */
     private static final Set<String> HOST_PRIVACY = Set.of("mdns_interval", "port_mapping");
@@ -161,7 +158,7 @@ public record MemberTemplate(
         Map<String, @Nullable Object> json = JsonTree.parseObject(text);
         if (!(json.get("consensus") instanceof String consensus
                 && json.get("peers") instanceof List<?> peers
-                && json.getOrDefault(PRIVATE_SECTIONS, json.get("sections")) instanceof Map<?, ?> given)) {
+                && json.get("sections") instanceof Map<?, ?> given)) {
             throw new IllegalArgumentException("the consensus, the peers or the sections are missing");
         }
         Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
@@ -185,9 +182,6 @@ public record MemberTemplate(
     /** The document that is sent to the invited peer. */
     public String toJson() {
         List<String> addresses = peers.stream().map(Multiaddr::toString).toList();
-        boolean isRestricted = sections.values().stream()
-                .flatMap(keys -> keys.keySet().stream())
-                .anyMatch(RESTRICTIONS::contains);
         return JsonTree.compact(Map.of(
                 "consensus",
                 consensus,
@@ -197,7 +191,7 @@ public record MemberTemplate(
                 authentication,
                 "peers",
                 addresses,
-                isRestricted ? PRIVATE_SECTIONS : "sections",
+                "sections",
                 sections));
     }
 

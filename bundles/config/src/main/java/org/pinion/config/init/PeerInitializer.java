@@ -107,11 +107,6 @@ public final class PeerInitializer {
     InitResult createMember(MemberTemplate template) throws IOException {
         invited = true;
         prepare();
-        if (options.consensus().equals("raft")) {
-            // An earlier release sends neither key, and trusts everybody.
-            get("consensus.raft").set("trusted_peers", List.of(SettingValues.ANY_PEER));
-            get("consensus.raft").set("admit_by_secret", false);
-        }
         new TemplateMerge(folder, schema, options, sections, lines).apply(template);
         checkPrivate();
         keepSectionsOfFeatures();

@@ -142,7 +142,7 @@ class DamagedStoreTest {
                 .containsAnyOf(DiskFaults.files(away, ".*seg").stream()
                         .map(file -> "packs/" + away.relativize(file))
                         .toArray(String[]::new));
-        assertThat(rocks.service("salvage").out()).contains("packs are missing");
+        assertThat(rocks.service("salvage").out()).contains("segments are missing");
         rocks.start();
         cluster.awaitHealthy();
         cluster.await("the content is back", () -> cluster.hasCopy(rocks, packed) ? "" : "not yet");

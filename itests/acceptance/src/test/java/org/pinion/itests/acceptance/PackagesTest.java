@@ -141,6 +141,10 @@ class PackagesTest {
                 dpkg -i /mnt/pinion_*.deb
                 test "$before" != "$(systemctl show --property MainPID ipfs-cluster)"
                 ipfs-cluster-ctl status "$cid" | grep PINNED
+                # as an upgrade from a release with another protocol does
+                sh /var/lib/dpkg/info/pinion.postinst configure 0.4.0 2>&1 | grep 'systemctl start ipfs-cluster'
+                not systemctl is-active ipfs-cluster
+                systemctl start ipfs-cluster
 
                 test "$(stat -c %U:%a /var/lib/ipfs-cluster)" = ipfs:700
                 grep -q '<h1' /usr/lib/pinion/manual/operate/recovery.html

@@ -89,7 +89,6 @@ class StoredDataTest {
             if (!raft) {
                 assertThat(peer.service("state", "verify", "--dry-run", "--blocks")
                                 .out())
-                        .as("before the conversion")
                         .contains("datastore: fine");
             }
             peer.start();
@@ -105,9 +104,9 @@ class StoredDataTest {
                 Await.until(
                         "the pack is converted",
                         RaftPeers.LIMIT,
-                        () -> Files.exists(packs.resolve("1.pack")) ? "not yet" : "",
+                        () -> Files.exists(packs.resolve("000/1.seg")) ? "not yet" : "",
                         peer::log);
-                assertThat(packs.resolve("000/1.seg")).isNotEmptyFile();
+                assertThat(packs.resolve("000/2.seg")).isNotEmptyFile();
                 assertHasLargeFile(peer);
             }
         }

@@ -34,8 +34,7 @@ import org.pinion.spi.part.Part;
 /**
  * The stored log of this peer: a queue of numbered rows for each category. One thread writes, any thread reads, and all methods block on the disk.
  *
- * <p>The oldest rows are packed into blocks, under the category's letter in upper case. They have their own extent, so that 0.3.0, which ignores them,
- * finds a consistent log of the others.
+ * <p>The oldest rows are packed into blocks, under the category's letter in upper case. They have their own extent.
  */
 final class AuditStore {
     private static final SingleRow<Extent> EXTENTS = SingleRow.source(
@@ -152,7 +151,7 @@ final class AuditStore {
     boolean trim(AuditCategory category, long maxBytes, long notBeforeMillis) {
         Extent single = extent(category.storedAs());
         Extent packed = extent(category.packedAs());
-        // A gap means that 0.3.0 has deleted newer rows for these limits, so none of the packed ones is within them.
+        // Before a gap, no packed row is within the limits for which the newer rows were deleted.
         long packedLimit = packed.next == single.oldest ? maxBytes - single.bytes : -1;
         long oldest = trimPacked(category, packed, packedLimit, notBeforeMillis);
         return oldest < packed.next

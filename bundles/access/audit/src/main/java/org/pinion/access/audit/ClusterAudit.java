@@ -148,7 +148,7 @@ final class ClusterAudit implements Cursor<AuditEntry> {
     /** Why a peer sent nothing. */
     static String reason(PeerOutcome<?> failure) {
         return failure.kind() == PeerOutcome.Kind.UNSUPPORTED
-                ? "no audit log: the peer runs IPFS Cluster or an earlier release, or its bundle is stopped"
+                ? "no audit log: the peer runs IPFS Cluster, or its bundle is stopped"
                 : "no response: " + failure.error();
     }
 

@@ -29,7 +29,7 @@ final class TrackedPins {
 
     private final Datastore store;
 
-    /** In the folder of an earlier release, every pin with a row counts as the follower's. */
+    /** Until the tracker has recorded who made the pins, every pin with a row counts as the follower's. */
     private final byte madePrefix;
 
     TrackedPins(Datastore store) {

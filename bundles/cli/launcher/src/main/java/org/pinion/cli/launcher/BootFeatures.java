@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.pinion.common.features.FeatureCatalog;
-import org.pinion.common.features.FeatureChoice;
 import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
@@ -52,29 +51,6 @@ record BootFeatures(Path dir, Set<String> wanted) {
         }
         requested.retainAll(FeatureCatalog.all());
         return requested.equals(wanted);
-    }
-
-    /**
-     * The chosen features that the operator had removed under a release that recorded this only in Karaf's files. Such a release
-     * lists its features in Karaf's settings, so this has to be called before the folder is brought up to the distribution.
-     */
-    List<String> removedEarlier() throws IOException {
-        String settings = settings();
-        if (settings.isEmpty() || settings.contains(PLACEHOLDER)) {
-            return List.of();
-        }
-        List<String> listed = listed(settings);
-        Set<String> removed = new TreeSet<>(wanted);
-        if (!PeerFolder.isEdited(dir, SETTINGS)) {
-            removed.retainAll(listed); // the others are new in this release
-        }
-        String state = state(PeerFolder.base(dir).resolve(PeerFolder.CACHE));
-        if (state.contains("\"bootDone\":true") && state.endsWith("}}}")) {
-            removed.removeIf(feature -> state.contains('"' + feature + '/'));
-        } else {
-            removed.removeAll(new FeatureChoice("", Set.of(), listed).features());
-        }
-        return List.copyOf(removed);
     }
 
     /** Passes the features to Karaf. Settings that the operator has edited keep their third-party features. */

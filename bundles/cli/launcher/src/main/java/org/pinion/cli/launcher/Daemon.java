@@ -75,9 +75,6 @@ public final class Daemon {
         launching.put(LAUNCHING, "true");
         Reading reading = files.read(folder, surroundings.environment(), launching);
         reading.notes().stream().filter(note -> note.startsWith("NOTICE")).forEach(surroundings.err()::println);
-        if (reading.faults().isEmpty() && keepRemovals(surroundings, folder, flags, reading)) {
-            reading = files.read(folder, surroundings.environment(), flags);
-        }
         if (!reading.faults().isEmpty()) {
             throw new CommandFailed(
                     "loading configurations: " + String.join("\nerror loading configurations: ", reading.faults()));
@@ -87,30 +84,5 @@ public final class Daemon {
             throw new CommandFailed(String.join("\nerror ", obstacles));
         }
         return reading;
-    }
-
-    /** Saves in the configuration what was uninstalled under an earlier release, and returns whether there was anything. */
-    private static boolean keepRemovals(
-            Surroundings surroundings, Path folder, Map<String, String> flags, Reading reading) throws IOException {
-        List<String> removed = new BootFeatures(folder, reading.features()).removedEarlier();
-        if (removed.isEmpty()) {
-            return false;
-        }
-        List<String> entries = removed.stream().map("-"::concat).toList();
-        try {
-            Providers.configFiles().changeFeatures(folder, surroundings.environment(), flags, entries);
-        } catch (IOException e) {
-            throw new CommandFailed(
-                    "saving the features that were uninstalled before the upgrade: " + e.getMessage() + "; add "
-                            + String.join(",", entries)
-                            + " to cluster.features or CLUSTER_FEATURES yourself, or delete " + PeerFolder.base(folder)
-                            + " to install them again",
-                    e);
-        }
-        surroundings
-                .err()
-                .println("NOTICE: cluster.features now records that these were uninstalled: "
-                        + String.join(", ", removed));
-        return true;
     }
 }

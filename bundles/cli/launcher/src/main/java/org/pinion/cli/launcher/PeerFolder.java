@@ -80,13 +80,6 @@ final class PeerFolder {
         return dir.resolve("pinion").resolve("karaf");
     }
 
-    /** Whether a file in {@code etc} is known to differ from the one that the peer's last distribution shipped. */
-    static boolean isEdited(Path dir, String name) throws IOException {
-        String shipped = readRecord(base(dir).resolve(INSTALLED)).getProperty(name);
-        return shipped != null
-                && !shipped.equals(digest(base(dir).resolve("etc").resolve(name)));
-    }
-
     /**
      * Makes the folders, or brings them up to the distribution.
      *

@@ -50,29 +50,14 @@ class BootFeaturesTest {
     }
 
     @Test
-    void aFeatureThatTheEarlierReleaseLackedDoesNotCountAsRemoved() throws IOException {
-        write(SETTINGS, "featuresBoot = " + EXEC + ", " + PROXY);
-        assertThat(choose(EXEC, PROXY, POLICY).removedEarlier())
-                .as("without a cache")
-                .isEmpty();
-
-        cacheWith(EXEC);
-
-        assertThat(choose(EXEC, PROXY, POLICY).removedEarlier()).containsExactly(PROXY);
-    }
-
-    @Test
-    void anEditedListIsCarriedOverOnceAndKeepsThirdPartyFeatures() throws IOException {
+    void anEditedListKeepsThirdPartyFeatures() throws IOException {
         Path settings =
                 write(SETTINGS, "featuresBoot = " + EXEC + ", \\\n  weather\nfeaturesBootAsynchronous = false\n");
-        write("installed.properties", "org.apache.karaf.features.cfg=0\n");
         BootFeatures features = choose(EXEC, PROXY);
-        assertThat(features.removedEarlier()).containsExactly(PROXY);
 
         features.apply();
 
         assertThat(settings).hasContent("featuresBootAsynchronous = false\nfeaturesBoot = ${pinion.features}, weather");
-        assertThat(features.removedEarlier()).isEmpty();
     }
 
     private BootFeatures choose(String... features) {

@@ -17,7 +17,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.StoreDisks;
 import org.pinion.spi.flow.Cursor;
 
-/** Reads blocks from segments and packs, and knows which of those files are missing or truncated. Thread-safe. */
+/** Reads blocks from segments, and knows which of those files are missing or truncated. Thread-safe. */
 final class BlockFiles implements StoreDisks {
     private final SegmentCatalog catalog;
     private final DiskSet disks;
@@ -43,8 +42,6 @@ final class BlockFiles implements StoreDisks {
     private final ReadAhead readAhead = new ReadAhead();
     /** How many bytes are usable of each segment that lacks blocks. */
     private final NavigableMap<Long, Long> damagedSegments = new ConcurrentSkipListMap<>();
-    /** Guarded by itself. */
-    private final BitSet damagedPacks = new BitSet();
 
     private final AtomicLong faults = new AtomicLong();
     private final AtomicInteger scans = new AtomicInteger();
@@ -107,7 +104,7 @@ final class BlockFiles implements StoreDisks {
         try {
             byte[] block = segment != null
                     ? readAhead.read(disk, place, segment.durable())
-                    : disk.io().read(pathOf(disk, place), place.offset(), place.length());
+                    : disk.io().read(disk.files().segment(place.segment()), place.offset(), place.length());
             disks.readEnded(disk, false);
             return block;
         } catch (EOFException cut) {
@@ -123,9 +120,6 @@ final class BlockFiles implements StoreDisks {
     }
 
     private BlockDisk diskOf(Place place) throws DamagedFileException {
-        if (place.isInPack()) {
-            return disks.home();
-        }
         Segment segment = catalog.get(place.segment());
         BlockDisk disk = segment == null ? diskWith(place.segment()) : disks.get(segment.disk());
         if (disk == null) {
@@ -160,13 +154,9 @@ final class BlockFiles implements StoreDisks {
         return number;
     }
 
-    private static Path pathOf(BlockDisk disk, Place place) {
-        return place.isInPack() ? disk.files().pack(place.file()) : disk.files().segment(place.segment());
-    }
-
     private static DamagedFileException damaged(BlockDisk disk, Place place, String how) {
-        return new DamagedFileException(
-                pathOf(disk, place) + " is damaged, " + place.length() + " bytes at " + place.offset() + " " + how);
+        return new DamagedFileException(disk.files().segment(place.segment()) + " is damaged, " + place.length()
+                + " bytes at " + place.offset() + " " + how);
     }
 
     /** Whether a place in a segment is fsynced. */
@@ -177,27 +167,17 @@ final class BlockFiles implements StoreDisks {
 
     /** Whether a place will never be fsynced. */
     boolean isLost(Place place) {
-        Segment segment = place.isInPack() ? null : catalog.get(place.segment());
+        Segment segment = catalog.get(place.segment());
         return segment != null && !segment.isOpen() && place.end() > segment.durable();
     }
 
     /** Finds out whether a failed read concerns more blocks than one. */
     void investigate(Place place) {
-        if (place.isInPack()) {
-            if (isCutOff(place)) {
-                setDamaged(place.file(), true);
-            }
-            return;
-        }
         Segment segment = catalog.get(place.segment());
         if (segment != null && isReadable(segment)) {
             disks.probe(segment.disk());
             examine(segment.number());
         }
-    }
-
-    private boolean isCutOff(Place inPack) {
-        return pathOf(disks.home(), inPack).toFile().length() < inPack.end();
     }
 
     boolean isReadable(Segment segment) {
@@ -258,48 +238,18 @@ final class BlockFiles implements StoreDisks {
         return damagedSegments.navigableKeySet();
     }
 
-    /** Records whether a pack of format 3 lacks blocks. */
-    void setDamaged(long pack, boolean damaged) {
-        synchronized (damagedPacks) {
-            if (isDamaged(pack) != damaged) {
-                damagedPacks.set(Math.toIntExact(pack), damaged);
-                faults.incrementAndGet();
-            }
-        }
-    }
-
-    private boolean isDamaged(long pack) {
-        synchronized (damagedPacks) {
-            return damagedPacks.get(Math.toIntExact(pack));
-        }
-    }
-
-    /** Forgets the damage of the packs that no block is in any more. */
-    void retainPacks(BitSet used) {
-        synchronized (damagedPacks) {
-            damagedPacks.and(used);
-        }
-    }
-
     /** One line about the missing and truncated files; null if there are none. */
     @Nullable
     String describeDamage() {
         Map.Entry<Long, Long> first = damagedSegments.firstEntry();
         Segment segment = first == null ? null : catalog.get(first.getKey());
         BlockDisk disk = segment == null ? null : disks.get(segment.disk());
-        synchronized (damagedPacks) {
-            Path example;
-            if (segment != null && disk != null) {
-                example = disk.files().segment(segment.number());
-            } else if (!damagedPacks.isEmpty()) {
-                example = disks.home().files().pack(damagedPacks.nextSetBit(0));
-            } else {
-                return null;
-            }
-            int others = damagedSegments.size() + damagedPacks.cardinality() - 1;
-            return example + (others > 0 ? " and " + others + " more files are" : " is")
-                    + " missing, truncated or unreadable";
+        if (segment == null || disk == null) {
+            return null;
         }
+        int others = damagedSegments.size() - 1;
+        return disk.files().segment(segment.number()) + (others > 0 ? " and " + others + " more files are" : " is")
+                + " missing, truncated or unreadable";
     }
 
     @Override
@@ -329,7 +279,7 @@ final class BlockFiles implements StoreDisks {
 
     @Override
     public boolean isUnavailable(byte[] key) {
-        if (faultRevision() == 0 || (damagedSegments.isEmpty() && !hasDamagedPacks() && !disks.lacksSegments())) {
+        if (faultRevision() == 0 || (damagedSegments.isEmpty() && !disks.lacksSegments())) {
             return false;
         }
         try {
@@ -342,9 +292,6 @@ final class BlockFiles implements StoreDisks {
     }
 
     private boolean isUnavailable(Place place) {
-        if (place.isInPack()) {
-            return isDamaged(place.file()) && isCutOff(place);
-        }
         Segment segment = catalog.get(place.segment());
         return segment != null && place.end() > usableBytes(segment);
     }
@@ -353,17 +300,11 @@ final class BlockFiles implements StoreDisks {
         return isReadable(segment) ? damagedSegments.getOrDefault(segment.number(), Long.MAX_VALUE) : 0;
     }
 
-    private boolean hasDamagedPacks() {
-        synchronized (damagedPacks) {
-            return !damagedPacks.isEmpty();
-        }
-    }
-
     @Override
     public Cursor<byte[]> unavailableBlocks() {
         Iterator<Segment> segments = catalog.all().iterator();
         return new Cursor<>() {
-            private Cursor<byte[]> current = unavailableInPacks();
+            private Cursor<byte[]> current = Cursor.empty();
 
             @Override
             public byte @Nullable [] next() {
@@ -381,15 +322,6 @@ final class BlockFiles implements StoreDisks {
                 current.close();
             }
         };
-    }
-
-    private Cursor<byte[]> unavailableInPacks() {
-        if (!hasDamagedPacks()) {
-            return Cursor.empty();
-        }
-        return PackRows.readablePlaces(catalog.rows())
-                .filter(block -> block.place().isInPack() && isUnavailable(block.place()))
-                .map(PackRows.Placed::key);
     }
 
     private Cursor<byte[]> unavailableIn(Segment segment) {

@@ -27,7 +27,7 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 
 /**
- * Moves blocks into segments for conversions, drains and compactions: it copies them, fsyncs the copies, and switches the rows
+ * Moves blocks into segments for drains and compactions: it copies them, fsyncs the copies, and switches the rows
  * of those that nobody has changed meanwhile. The caller deletes the originals after {@link #mayDelete}. A crash at any point
  * leaves only garbage. One thread at a time.
  */

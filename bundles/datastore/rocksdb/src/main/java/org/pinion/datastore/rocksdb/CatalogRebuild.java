@@ -61,7 +61,8 @@ final class CatalogRebuild {
         try (Cursor<Placed> places = PackRows.places(rows, new byte[0], null)) {
             for (Placed block = places.next(); block != null; block = places.next()) {
                 Place place = block.place();
-                if (!place.isInPack()) {
+                // The migration that follows the salvage gives the other places a segment.
+                if (place.segment() > 0) {
                     Member.of(block.key(), place).putInto(nextBatch());
                     last = Math.max(last, place.segment());
                     // SegmentCheck adds the segments that have no entry, when it finds their files.

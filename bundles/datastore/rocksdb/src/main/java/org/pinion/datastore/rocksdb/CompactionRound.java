@@ -30,7 +30,7 @@ import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 /**
- * Empties the segments that are worth it, have format 4 or are on a draining disk, the emptiest first. It reads only their own rows. A segment
+ * Empties the segments that are worth it, have no descriptions or are on a draining disk, the emptiest first. It reads only their own rows. A segment
  * is emptied from its end and truncated after each step, so a few free megabytes are enough to compact any amount. Steps run
  * under the mover's lock.
  */

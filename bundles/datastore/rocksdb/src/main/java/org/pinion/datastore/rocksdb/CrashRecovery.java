@@ -13,17 +13,11 @@
  */
 package org.pinion.datastore.rocksdb;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Objects;
-import java.util.Set;
-import org.pinion.datastore.rocksdb.PackRows.Placed;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
@@ -36,9 +30,8 @@ final class CrashRecovery {
 
     private CrashRecovery() {}
 
-    static void run(BlockFiles files) throws IOException {
+    static void run(BlockFiles files) {
         SegmentCatalog catalog = files.catalog();
-        dropUnsyncedPacks(catalog.rows(), files.diskSet().home().files());
         for (Segment segment : catalog.all()) {
             if (segment.isOpen()) {
                 try {
@@ -72,32 +65,5 @@ final class CrashRecovery {
                 }
             }
         }
-    }
-
-    /** Only an earlier release leaves such packs, so the scan of all places happens once. */
-    private static void dropUnsyncedPacks(Datastore rows, PackFiles files) throws IOException {
-        Set<Long> unsynced = PackRows.unsynced(rows);
-        if (unsynced.isEmpty()) {
-            return;
-        }
-        for (long pack : unsynced) {
-            Files.deleteIfExists(files.pack(pack));
-        }
-        WriteBatch batch = new WriteBatch();
-        try (Cursor<Placed> places = PackRows.readablePlaces(rows)) {
-            for (Placed block = places.next(); block != null; block = places.next()) {
-                if (unsynced.contains(block.place().file())) {
-                    batch.delete(PackRows.PLACES, block.key());
-                }
-                if (batch.changes().size() == DROPPED_AT_ONCE) {
-                    rows.write(batch, Durability.LATER);
-                    batch = new WriteBatch();
-                }
-            }
-        }
-        for (long pack : unsynced) {
-            batch.delete(PackRows.LENGTHS, pack).delete(PackRows.UNSYNCED, pack);
-        }
-        rows.write(batch, Durability.SYNC);
     }
 }

@@ -146,7 +146,7 @@ final class DiskIo implements FileLayer {
         });
     }
 
-    /** The header of a segment; null if the file or its header is missing or damaged, as in format 4. */
+    /** The header of a segment; null if the file or its header is missing or damaged. */
     SegmentFormat.@Nullable Header header(long segment) throws IOException {
         try {
             return SegmentFormat.Header.decode(read(files.segment(segment), 0, SegmentFormat.HEADER_BYTES));

@@ -126,8 +126,8 @@ final class DiskReport {
         }
         all.add(Figure.gauge(
                 "pinion_datastore_unconverted_bytes",
-                "Bytes in packs and segments of an earlier format that have yet to be converted",
-                store.unconvertedBytes() + store.disks().catalog().sum(SegmentCatalog.Totals::undescribed)));
+                "Bytes of blocks in segments without descriptions, which a compaction has yet to add",
+                store.disks().catalog().sum(SegmentCatalog.Totals::undescribed)));
         return all;
     }
 }

@@ -44,30 +44,15 @@ final class DiskUsage {
     private volatile long rowBytesMoved;
     private volatile CountDownLatch nextMove = new CountDownLatch(1);
     private volatile boolean hasOldRows = true;
-    private volatile long packBytes;
-    private volatile long unknownPackBytes;
 
     DiskUsage(SegmentCatalog catalog, DiskSet disks) {
         this.catalog = catalog;
         this.disks = disks;
     }
 
-    /** The bytes in packs of format 3. It is 1 until they are measured, and 0 only if none is left. */
-    long packBytes() {
-        return packBytes;
-    }
-
-    void setPackBytes(long bytes) {
-        packBytes = bytes;
-    }
-
-    /** The bytes in segments and packs that stay because the index cannot account for them. */
+    /** The bytes in segments that stay because the index cannot account for them. */
     long setAsideBytes() {
-        return catalog.sum(SegmentCatalog.Totals::setAside) + unknownPackBytes;
-    }
-
-    void setUnknownPackBytes(long bytes) {
-        unknownPackBytes = bytes;
+        return catalog.sum(SegmentCatalog.Totals::setAside);
     }
 
     /** The bytes of the blocks that were written to RocksDB since the opening. */
@@ -118,9 +103,7 @@ final class DiskUsage {
         if (!disk.isHome()) {
             return segments;
         }
-        return segments
-                + packBytes
-                + (hasOldRows || !disks.usesDataDisks() ? catalog.rows().approximateBytes(Space.BLOCKS) : 0);
+        return segments + (hasOldRows || !disks.usesDataDisks() ? catalog.rows().approximateBytes(Space.BLOCKS) : 0);
     }
 
     /** The bytes of content that a disk takes, within its capacity and its file system. */

@@ -84,9 +84,7 @@ final class IndexEdit implements AutoCloseable {
     void unplace(byte[] key, Place place) {
         places.put(key, Optional.empty());
         batch.delete(PackRows.PLACES, key);
-        if (!place.isInPack()) {
-            removeMember(Member.of(key, place));
-        }
+        removeMember(Member.of(key, place));
     }
 
     /** Removes the places of a range of blocks, and returns whether there were any. */

@@ -59,7 +59,8 @@ final class IndexRebuild {
                                 + " blocks were recovered; no garbage collection removes them before they are pinned again or released");
             }
             if (files.usage().setAsideBytes() > 0) {
-                report.add(files.usage().setAsideBytes() + " bytes are damaged or have format 4, and were set aside");
+                report.add(
+                        files.usage().setAsideBytes() + " bytes are damaged or describe no block, and were set aside");
             }
             files.disks().stream()
                     .filter(disk -> disk.state() == StoreDisks.State.FAILED)

@@ -26,18 +26,18 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.pinion.common.migration.PackMigration;
 import org.pinion.spi.datastore.internal.StoreFolder;
 
 /**
- * The folder {@code packs} of one disk. Segments are in subfolders of a thousand, as {@code 012/12345.seg}; packs of format 3
- * are in the folder itself. Both share it because operators may have mounted or linked it.
+ * The folder {@code packs} of one disk. Segments are in subfolders of a thousand, as {@code 012/12345.seg}. Operators may have mounted or linked it.
  */
 final class PackFiles {
-    private static final Pattern PACK = Pattern.compile("([1-9]\\d{0,8})\\.pack");
     private static final Pattern SEGMENT = Pattern.compile("([1-9]\\d{0,11})\\.seg");
     private static final Pattern SUBFOLDER = Pattern.compile("(\\d{3,9})");
     private static final int SEGMENTS_PER_SUBFOLDER = 1000;
 
+    private final Path disk;
     private final Path folder;
 
     /** Receives the numbers of files. */
@@ -49,15 +49,12 @@ final class PackFiles {
 
     /** {@code disk} is the folder of the store or of a data disk. */
     PackFiles(Path disk) {
+        this.disk = disk;
         folder = disk.resolve("packs");
     }
 
     Path folder() {
         return folder;
-    }
-
-    Path pack(long number) {
-        return folder.resolve(number + ".pack");
     }
 
     Path segment(long number) {
@@ -82,11 +79,6 @@ final class PackFiles {
     }
 
     /** Returns false if the visitor stopped. */
-    boolean visitPacks(Visitor visitor) throws IOException {
-        return visit(folder, PACK, visitor);
-    }
-
-    /** Returns false if the visitor stopped. */
     boolean visitSegments(Visitor visitor) throws IOException {
         return visit(folder, SUBFOLDER, name -> visit(subfolderOf(name * SEGMENTS_PER_SUBFOLDER), SEGMENT, visitor));
     }
@@ -108,12 +100,8 @@ final class PackFiles {
         }
     }
 
-    boolean hasPacks() throws IOException {
-        return !Files.notExists(folder) && !visitPacks(number -> false);
-    }
-
     boolean isEmpty() throws IOException {
-        return Files.notExists(folder) || (!hasPacks() && visitSegments(number -> false));
+        return Files.notExists(folder) || (PackMigration.files(disk).isEmpty() && visitSegments(number -> false));
     }
 
     /** Whether the folder exists on another file system than {@code other}. */
@@ -161,7 +149,9 @@ final class PackFiles {
 
     private void linkInto(Path target) throws IOException {
         Set<Path> folders = new HashSet<>();
-        visitPacks(number -> link(pack(number), target, folders));
+        for (Path file : PackMigration.files(disk)) {
+            link(file, target, folders);
+        }
         visitSegments(number -> link(segment(number), target.resolve(folder.relativize(subfolderOf(number))), folders));
         for (Path linked : folders) {
             StoreFolder.sync(linked);

@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.StampedLock;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.migration.PackMigration;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
@@ -81,9 +82,6 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
         writer = SegmentWriter.striping(files, io.flusher());
         writes = new BlockWrites(files, writer, leavingRows);
         CrashRecovery.run(files);
-        if (PackRows.lastNumber(rows) > 0 || disks.home().files().hasPacks()) {
-            files.usage().setPackBytes(1);
-        }
     }
 
     /**
@@ -109,6 +107,9 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
             claim = new FolderClaim(folder);
             boolean lostWrites = inspect(folder, settings, reportsProblems);
             rows = new RocksStore(folder, settings);
+            if (PackMigration.isDue(rows, folder)) {
+                PackMigration.run(rows, folder, false, LOG::info);
+            }
             PackingStore store = new PackingStore(rows, claim, settings, io);
             if (lostWrites) {
                 store.disks.adopt(DiskIdentity.disksOf(folder, settings));
@@ -174,8 +175,6 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
     private long discardSetAside() {
         try {
             return maintenance().discardSetAside();
-        } catch (IOException e) {
-            throw RocksFailures.of("compacting", rows.folder(), e);
         } finally {
             schedule(true);
         }
@@ -212,17 +211,11 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
         return started == null ? null : started.failure();
     }
 
-    /** The bytes that are still in packs of format 3. */
-    long unconvertedBytes() {
-        return files.usage().packBytes();
-    }
-
     /** Starts the background work, which the offline commands do without. */
     void maintainWith(Scheduler background) {
         scheduler = background;
         if (disks.needsProbes()
                 || !catalog.disks().isEmpty()
-                || unconvertedBytes() > 0
                 || Files.exists(disks.home().files().folder())
                 || rows.blobBytes() >= RowMigration.MAX_BLOB_BYTES) {
             background.now();
@@ -400,7 +393,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
 
     @Override
     public long approximateBytes(Space space) {
-        return rows.approximateBytes(space) + (space == Space.BLOCKS ? catalog.bytes() + unconvertedBytes() : 0);
+        return rows.approximateBytes(space) + (space == Space.BLOCKS ? catalog.bytes() : 0);
     }
 
     @Override
@@ -414,7 +407,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
         String obstacle;
         try {
             obstacle = maintenance().purge();
-            schedule(unconvertedBytes() > 0);
+            schedule(false);
         } catch (IOException e) {
             throw RocksFailures.of("compacting", rows.folder(), e);
         } finally {
@@ -430,7 +423,7 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
         try {
             if (space == Space.BLOCKS) {
                 maintenance().compact();
-                schedule(unconvertedBytes() > 0);
+                schedule(false);
             }
         } catch (IOException e) {
             throw RocksFailures.of("compacting", rows.folder(), e);

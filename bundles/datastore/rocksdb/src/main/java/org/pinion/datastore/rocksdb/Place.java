@@ -17,13 +17,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Where a block is in a segment, or in a pack of format 3.
+ * Where a block is in a segment.
  *
- * @param file the number of a pack, or 2^48 plus the number of a segment
+ * @param file 2^48 plus the number of a segment
  * @param offset the position of the block's first byte
  * @param length the size of the block
  * @param checksum the block's CRC-32C
- * @param descriptionBytes the size of the description before the block; 0 up to format 4
+ * @param descriptionBytes the size of the description before the block; 0, or absent from the row, in a segment without a header
  */
 record Place(long file, long offset, int length, int checksum, int descriptionBytes) {
     private static final long SEGMENTS = 1L << 48;
@@ -48,10 +48,6 @@ record Place(long file, long offset, int length, int checksum, int descriptionBy
                 .array();
     }
 
-    boolean isInPack() {
-        return file < SEGMENTS;
-    }
-
     long segment() {
         return file - SEGMENTS;
     }
@@ -60,7 +56,7 @@ record Place(long file, long offset, int length, int checksum, int descriptionBy
         return offset + length;
     }
 
-    /** In format 4 an empty block follows a byte of padding, so that no two blocks have the same end. */
+    /** Without a description an empty block follows a byte of padding, so that no two blocks have the same end. */
     int occupiedBytes() {
         return Math.max(1, descriptionBytes + length);
     }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.migration.PackMigration;
 import org.pinion.datastore.rocksdb.StoreInspection.Fault;
 import org.pinion.datastore.rocksdb.StoreInspection.Kind;
 import org.pinion.spi.datastore.Space;
@@ -32,7 +33,7 @@ import org.pinion.spi.datastore.internal.StoreFolder;
 import org.pinion.spi.datastore.internal.SyncMark;
 import org.rocksdb.RocksDBException;
 
-/** Makes a damaged store open again, by the smallest step that will do. Segments and packs are never copied. */
+/** Makes a damaged store open again, by the smallest step that will do. Segments are never copied. */
 final class RocksSalvage {
     private final Path folder;
     private final Settings settings;
@@ -73,7 +74,20 @@ final class RocksSalvage {
             rebuildIfDamaged(faults);
         }
         if (Files.exists(folder.resolve("CURRENT"))) {
+            migrateFiles();
             acceptMissingFiles();
+        }
+    }
+
+    /** An ordinary opening would refuse to migrate files that are incomplete. */
+    private void migrateFiles() throws IOException, RocksDBException {
+        try (RocksEngine engine = RocksEngine.openReadOnly(folder, settings, Tuning::database)) {
+            if (!PackMigration.isDue(new RocksReader(folder, engine), folder)) {
+                return;
+            }
+        }
+        try (RocksStore rows = new RocksStore(folder, settings)) {
+            PackMigration.run(rows, folder, true, report::add);
         }
     }
 
@@ -86,8 +100,7 @@ final class RocksSalvage {
             try (RocksStore rows = new RocksStore(folder, settings)) {
                 missing.accept(rows);
             }
-            report.add(missing.count()
-                    + " segments or packs are missing or truncated; their lost blocks now read as corrupt");
+            report.add(missing.count() + " segments are missing or truncated; their lost blocks now read as corrupt");
         }
     }
 

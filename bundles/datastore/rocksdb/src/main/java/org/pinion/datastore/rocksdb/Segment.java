@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
  * The catalogue's entry for one file of blocks.
  *
  * @param disk the ID of its disk
- * @param generation a random number that the file's header has too; 0 in format 4. A restored index can give a number out again, and this tells the two files apart
+ * @param generation a random number that the file's header has too; 0 if it has no header. A restored index can give a number out again, and this tells the two files apart
  * @param length the size of the file in bytes
  * @param durable how many of its first bytes are fsynced
  * @param indexed how many of its first bytes the index has accounted for. Only among those, a byte without a block is garbage
@@ -36,7 +36,7 @@ record Segment(
         long live,
         long setAside,
         State state) {
-    /** The state of format 4 for a sealed segment whose rows may have been lost. */
+    /** In the short entry of a segment without a header, which ends with its state: sealed, and its rows may have been lost. */
     private static final byte UNINDEXED = 'u';
 
     enum State {
@@ -103,7 +103,7 @@ record Segment(
         return state == State.OPEN;
     }
 
-    /** Whether the file has format 5. */
+    /** Whether the file has a header, and a description before each block. */
     boolean isDescribed() {
         return generation != 0;
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A sealed segment's file, compared with its entry.
  *
  * @param size 0 if the file is missing
- * @param header null in format 4, or if it is damaged
+ * @param header null if the segment has none, or it is damaged
  */
 record SegmentFile(Segment entry, long size, SegmentFormat.@Nullable Header header) {
     static SegmentFile read(Segment entry, BlockDisk disk) throws IOException {

@@ -22,7 +22,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.ColumnCodec;
 
 /**
- * The bytes of a segment in format 5. Numbers are big-endian, and checksums are CRC-32C.
+ * The bytes of a segment. Numbers are big-endian, and checksums are CRC-32C.
  *
  * <pre>
  * segment     = header (description block)*

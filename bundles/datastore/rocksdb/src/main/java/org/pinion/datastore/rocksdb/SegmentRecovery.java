@@ -124,7 +124,7 @@ final class SegmentRecovery {
         }
     }
 
-    /** In format 4 no byte describes itself, but those of known blocks need not be set aside. */
+    /** Without a header no byte describes itself, but those of known blocks need not be set aside. */
     private Segment advance(Segment entry, long setAside) {
         Segment grown = entry.withLength(Math.max(entry.length(), end));
         return grown.withDurable(Math.max(entry.durable(), reader.position()))

@@ -34,7 +34,7 @@ final class SegmentRows {
             Space.META,
             "store/segment/",
             ColumnCodec.LONG.describedAs("u64 segment"),
-            ColumnCodec.BYTES.describedAs("as in Segment, to which format 5 appends three numbers"),
+            ColumnCodec.BYTES.describedAs("as in Segment"),
             "the catalogue of segments");
 
     private static final Column<byte[], Integer> MEMBERS = Column.derived(

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store's background work, in short steps: checking files, converting packs, moving rows, draining and compacting.
+ * The store's background work, in short steps: checking files, moving rows, draining and compacting.
  * {@link MaintenanceScheduler} schedules it. Thread-safe.
  */
 final class StoreMaintenance {
@@ -49,7 +49,6 @@ final class StoreMaintenance {
     private final DiskSet disks;
     private final SegmentWriter writer;
     private final BlockMover mover;
-    private final PackConversion conversion;
     private final RowMigration migration;
     /** The mover's lock, taken before the catalogue's. It is fair, so that a requested compaction takes turns with the rest. */
     private final Lock moving = new ReentrantLock(true);
@@ -73,8 +72,7 @@ final class StoreMaintenance {
     private enum Task {
         CHECK,
         ROWS,
-        SEGMENTS,
-        PACKS
+        SEGMENTS
     }
 
     /** {@code writer} is the one for new blocks. */
@@ -85,7 +83,6 @@ final class StoreMaintenance {
         catalog = files.catalog();
         disks = files.diskSet();
         mover = new BlockMover(files, leavingRows);
-        conversion = new PackConversion(files, mover, PackConversion.WINDOW_BLOCKS);
         migration = new RowMigration(files, mover);
     }
 
@@ -109,7 +106,6 @@ final class StoreMaintenance {
                 || check != null
                 || round != null
                 || !paused.isEmpty()
-                || conversion.isRunning()
                 || migration.isRunning()
                 || checkIsIncomplete.get()
                 || !catalog.all().isEmpty();
@@ -195,7 +191,6 @@ final class StoreMaintenance {
                 case CHECK -> checkFiles();
                 case ROWS -> migration.step();
                 case SEGMENTS -> compactSegments();
-                case PACKS -> conversion.step();
             };
             if (task != Task.SEGMENTS) {
                 report(task, null);
@@ -230,9 +225,6 @@ final class StoreMaintenance {
         if (!advance(running)) {
             roundIsDue.set(true);
             check = null;
-            if (!conversion.isRunning()) {
-                conversion.restart(false);
-            }
         }
         return true;
     }
@@ -278,9 +270,6 @@ final class StoreMaintenance {
         if (running.needsRetry()) {
             paused.add(Task.SEGMENTS);
             roundIsDue.set(true);
-        } else if (!conversion.isRunning()) {
-            // Repairs may have replaced the blocks that kept the last packs.
-            conversion.restart(false);
         }
         round = null;
         checkIsIncomplete.compareAndSet(false, running.metUnindexed());
@@ -307,9 +296,6 @@ final class StoreMaintenance {
                 .collect(Collectors.toSet());
         CompactionRound requested = new CompactionRound(files, mover, true).alsoEmptying(dirty);
         compact(requested);
-        if (files.usage().packBytes() > 0) {
-            return "the packs of an earlier release are still being converted";
-        }
         return dirty.stream()
                 .map(catalog::get)
                 .filter(Objects::nonNull)
@@ -331,9 +317,8 @@ final class StoreMaintenance {
                 }
                 if (first) {
                     seal(requested.selection());
-                    conversion.restart(false);
                 }
-                more = (conversion.isInFirstScan() && conversion.step()) || requested.step();
+                more = requested.step();
             } finally {
                 moving.unlock();
             }
@@ -345,7 +330,7 @@ final class StoreMaintenance {
     }
 
     /** Turns the bytes that are set aside into garbage, and returns their number. */
-    long discardSetAside() throws IOException {
+    long discardSetAside() {
         moving.lock();
         try {
             long bytes = files.usage().setAsideBytes();
@@ -355,11 +340,6 @@ final class StoreMaintenance {
                 }
             }
 
-            conversion.restart(true);
-            boolean more = true;
-            while (more && !closed) {
-                more = conversion.isInFirstScan() && conversion.step();
-            }
             roundIsDue.set(true);
             return bytes;
         } finally {
@@ -370,7 +350,6 @@ final class StoreMaintenance {
     /** Waits for the running step, and brings the newest blocks to the data disks. No step follows. */
     void close() {
         closed = true;
-        conversion.cancel();
         moving.lock();
         try {
             migration.moveBacklog();

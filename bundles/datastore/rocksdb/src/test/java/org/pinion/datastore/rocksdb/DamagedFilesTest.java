@@ -197,7 +197,7 @@ class DamagedFilesTest {
         Path away = Files.move(where.resolve("packs"), folder.resolve("away"));
         assertRefusedUntouched("packs/000/1.seg");
 
-        assertThat(salvage()).singleElement().asString().contains("1 segments or packs are missing");
+        assertThat(salvage()).singleElement().asString().contains("1 segments are missing");
         try (PackingStore store = open()) {
             store.write(new WriteBatch().put(Space.BLOCKS, key(10), value(10, PACKED)), Durability.UNLOGGED);
         }

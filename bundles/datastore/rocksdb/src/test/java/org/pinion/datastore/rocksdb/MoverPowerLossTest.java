@@ -94,7 +94,7 @@ class MoverPowerLossTest {
                 TestStore.assertIndexIsConsistent(test.store);
                 test.settle();
             }
-            assertThat(test.store.unconvertedBytes()).isZero();
+            assertThat(test.undescribedBytes()).isZero();
         }
     }
 

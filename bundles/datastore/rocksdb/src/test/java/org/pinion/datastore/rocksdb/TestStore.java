@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.ScanResult;
+import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
@@ -180,8 +181,7 @@ final class TestStore implements AutoCloseable {
 
     /** Writes blocks from 0 on as format 3 does, ten to a pack. Early releases record no lengths. */
     void writePacks(int packs, boolean withLengths) throws IOException {
-        PackFiles files = new PackFiles(folder);
-        StoreFolder.create(files.folder());
+        StoreFolder.create(folder.resolve("packs"));
         WriteBatch batch = new WriteBatch();
         batch.put(Space.META, "store/format".getBytes(StandardCharsets.US_ASCII), new byte[] {'3'});
         for (int pack = 1; pack <= packs; pack++) {
@@ -191,16 +191,34 @@ final class TestStore implements AutoCloseable {
                 batch.put(
                         Space.META,
                         PackRows.PLACES.key(key(i)),
-                        new Place(pack, bytes.position(), BLOCK, Place.checksumOf(block), 0).encode());
+                        Arrays.copyOf(
+                                new Place(pack, bytes.position(), BLOCK, Place.checksumOf(block), 0).encode(), 24));
                 bytes.put(block);
             }
-            DurableFiles.replace(files.pack(pack), out -> out.write(bytes.array()));
+            DurableFiles.replace(pack(pack), out -> out.write(bytes.array()));
             if (withLengths) {
-                PackRows.putLength(batch, pack, bytes.capacity());
-                PackRows.putLastNumber(batch, pack);
+                batch.put(Space.META, packRow("store/pack/", pack), ColumnCodec.LONG.encode((long) bytes.capacity()));
+                batch.put(
+                        Space.META, "store/lastpack".getBytes(StandardCharsets.US_ASCII), ColumnCodec.LONG.encode((long)
+                                pack));
             }
         }
         writeRows(batch);
+    }
+
+    Path pack(int number) {
+        return folder.resolve("packs/" + number + ".pack");
+    }
+
+    static byte[] packRow(String prefix, long pack) {
+        return ByteBuffer.allocate(prefix.length() + Long.BYTES)
+                .put(prefix.getBytes(StandardCharsets.US_ASCII))
+                .putLong(pack)
+                .array();
+    }
+
+    long undescribedBytes() {
+        return store.disks().catalog().sum(SegmentCatalog.Totals::undescribed);
     }
 
     /** Writes blocks from 0 on to a new data disk as format 4 does, ten to a segment. */
@@ -287,7 +305,6 @@ final class TestStore implements AutoCloseable {
     static void assertIndexIsConsistent(PackingStore store) {
         Map<Long, Map<ByteBuffer, Integer>> expected = new HashMap<>();
         PackRows.places(store.engine(), new byte[0], null)
-                .filter(block -> !block.place().isInPack())
                 .map(block -> Member.of(block.key(), block.place()))
                 .forEach(member -> expected.computeIfAbsent(member.segment(), number -> new HashMap<>())
                         .put(ByteBuffer.wrap(member.row()), member.bytes()));

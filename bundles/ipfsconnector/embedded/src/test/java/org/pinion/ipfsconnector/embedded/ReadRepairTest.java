@@ -276,7 +276,7 @@ class ReadRepairTest {
     void aCollectionRemovesNothingIfLinksWereLostBeforeTheirPinWasIndexed() throws Exception {
         List<Block> garbage = addGarbage();
         store.damage(inner(), Fault.CHECKSUM_FAILS);
-        TestStores.startEarlierRelease(store);
+        TestStores.dropPinIndex(store);
         restart();
 
         try (Cursor<Removed> run = node.ipfs.collectGarbage()) {

@@ -62,8 +62,8 @@ public final class TestStores {
         return removed;
     }
 
-    /** Deletes the rows that an earlier release deletes when it starts. */
-    public static void startEarlierRelease(Datastore store) {
+    /** Deletes the index of the pins, which the next start builds again. */
+    public static void dropPinIndex(Datastore store) {
         store.write(
                 new WriteBatch().deleteRange(Space.NODE, new byte[] {'m'}, new byte[] {'n'}),
                 Datastore.Durability.LATER);

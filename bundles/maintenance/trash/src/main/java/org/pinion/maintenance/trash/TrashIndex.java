@@ -25,8 +25,8 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.internal.TrashProtocol;
 
 /**
- * Encodes the rows that order the entries of the trash by the time of their unpin, the latest first. A row can outlive its entry under an
- * earlier release, so readers compare the two.
+ * Encodes the rows that order the entries of the trash by the time of their unpin, the latest first. An entry can change during a scan,
+ * so readers compare the two.
  */
 final class TrashIndex {
     private static final Column<byte[], byte[]> UNPINS = Column.derived(
@@ -47,10 +47,6 @@ final class TrashIndex {
 
     static void delete(WriteBatch batch, TrashEntry entry) {
         keys(entry).forEach(key -> batch.delete(UNPINS, key));
-    }
-
-    static void deleteAll(WriteBatch batch) {
-        batch.deleteAll(UNPINS);
     }
 
     /** The unpins that may match a filter, the latest first. */

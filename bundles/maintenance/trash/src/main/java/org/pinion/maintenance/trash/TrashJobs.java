@@ -36,21 +36,19 @@ import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.job.internal.DormantListener;
 import org.pinion.toolkit.text.ReportTexts;
 
-/** The jobs of the trash: one records unpins, one indexes the entries of an earlier release, and one expires entries. Any thread. */
+/** The jobs of the trash: one records unpins, and one expires entries. Any thread. */
 final class TrashJobs implements ProblemSource {
     /** Collects the changes of the pin set into one write. */
     static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
-    private static final int INDEX_PACING = 2;
 
     private final LocalTrash trash;
     private final TrashReleaseJob releases;
 
     private final Job recording;
     private final Job expiry;
-    private final Job indexing;
     private final LastingProblem stuck;
     private final DormantListener<PinsetListener> listener;
     private volatile boolean used;
@@ -68,10 +66,6 @@ final class TrashJobs implements ProblemSource {
                 .needs(needed)
                 .pausable()
                 .buildAsync(this::expire);
-        indexing = Job.define("trash.index", JobScope.EVERY_PEER, parts, executors)
-                .needs(needed)
-                .paced(INDEX_PACING, INTERVAL)
-                .build(run -> trash.store().indexSome() ? Next.NOW : Next.IDLE);
         stuck = new LastingProblem("trash-stuck", INTERVAL.multipliedBy(4), executors);
         listener = new DormantListener<>(parts, PinsetListener.class, trash, () -> used);
     }
@@ -107,10 +101,6 @@ final class TrashJobs implements ProblemSource {
 
     private Next record() {
         TrashStore store = trash.update();
-        store.measure();
-        if (!store.isIndexed()) {
-            indexing.wake();
-        }
         if (store.size() > 0) {
             listen();
             expiry.wakeAfter(Collections.min(List.of(trash.retention(), INTERVAL)));

@@ -14,15 +14,11 @@
 package org.pinion.maintenance.trash;
 
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.pinion.common.Waits;
@@ -76,24 +72,19 @@ final class TrashQueries {
         TrashFilter filter = TrashFilter.of(request, offset);
         long limit = Math.min(request.limit(), MAX_FOUND);
         TrashStore store = trash.update();
-        boolean byIndex = request.latest() && store.isIndexed();
-        boolean sorts = request.latest() && !byIndex;
-        Queue<TrashEntry> found =
-                sorts ? new PriorityQueue<>(Comparator.comparingLong(TrashEntry::unpinnedMillis)) : new ArrayDeque<>();
+        List<TrashEntry> found = new ArrayList<>();
         boolean more = false;
-        try (Cursor<TrashEntry> all = byIndex ? store.latest(filter) : store.candidates(filter, request.after())) {
+        try (Cursor<TrashEntry> all =
+                request.latest() ? store.latest(filter) : store.candidates(filter, request.after())) {
             for (TrashEntry entry = all.next(); entry != null; entry = all.next()) {
                 if (!entry.isWhole() || !filter.matches(entry.pin(), entry.unpinnedMillis()) || trash.isLive(entry)) {
                     continue;
                 }
                 more = found.size() >= limit;
-                if (more && !sorts) {
+                if (more) {
                     break;
                 }
                 found.add(entry);
-                if (more) {
-                    found.remove();
-                }
             }
         }
         return new TrashProtocol.Matches(

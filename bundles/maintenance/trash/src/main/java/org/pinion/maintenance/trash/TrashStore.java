@@ -49,15 +49,12 @@ import org.pinion.toolkit.text.ReportTexts;
  * The entries of the trash in one datastore, at most one for each CID. Entries age by an uptime clock, which runs only while the
  * peer does, so neither a jump of the wall clock nor downtime expires them. Writes are not synced: a lost write leaves the
  * removal in the journal, or an entry whose copy is gone. Any thread; blocks on the disk.
- *
- * <p>An earlier release writes the clock without the number whenever it adds an entry, which has the index rebuilt.
  */
 final class TrashStore {
     private static final SingleRow<byte[]> CLOCK = SingleRow.source(
             Space.META,
             "trash/clock",
-            ColumnCodec.BYTES.describedAs(
-                    "u64 milliseconds; once they are indexed u64 entries; once they are measured u64 bytes, u64 entries without a size"),
+            ColumnCodec.BYTES.describedAs("u64 milliseconds, u64 entries, u64 bytes, u64 entries without a size"),
             "the uptime by which the entries of the trash expire");
 
     private static final Column<Cid, byte[]> ENTRIES = Column.source(
@@ -65,7 +62,7 @@ final class TrashStore {
             "trash/e/",
             ColumnCodec.CID,
             ColumnCodec.BYTES.describedAs("u64 uptime, u64 time of the unpin, u64 size, the pin as protobuf"),
-            "the entries of the trash. The tracker keeps its row of such a copy, so a release without a trash unpins it");
+            "the entries of the trash");
 
     private static final Column<Map.Entry<Long, Cid>, byte[]> AGES = Column.source(
             Space.META,
@@ -84,9 +81,7 @@ final class TrashStore {
     private final long openedNanos;
     private final long openedUptimeMillis;
     private volatile long size;
-    private volatile @Nullable Volume volume;
-    private volatile boolean indexed;
-    private @Nullable Cid indexedUpTo;
+    private volatile Volume volume;
 
     /** No entry is older. Scans start here, so that they do not pass the tombstones of released entries. */
     private long oldestUptimeMillis;
@@ -105,60 +100,18 @@ final class TrashStore {
         }
     }
 
-    /** Counts the entries if an earlier release wrote them, which takes about a second per million. */
     TrashStore(Datastore store, PinCodec codec, LongSupplier nanoTime) {
         this.store = store;
         this.codec = codec;
         this.nanoTime = nanoTime;
         openedNanos = nanoTime.getAsLong();
-        byte[] clock = CLOCK.get(store);
-        openedUptimeMillis = clock == null ? 0 : ByteBuffer.wrap(clock).getLong();
-        indexed = clock == null || clock.length > Long.BYTES;
-        size = clock != null && indexed ? ByteBuffer.wrap(clock).getLong(Long.BYTES) : count(store);
-        if (size == 0) {
-            volume = Volume.NONE;
-        } else if (clock != null && clock.length == CLOCK_BYTES) {
-            ByteBuffer sums = ByteBuffer.wrap(clock).position(2 * Long.BYTES);
-            volume = new Volume(sums.getLong(), sums.getLong());
-        }
+        ByteBuffer clock = ByteBuffer.wrap(CLOCK.getOr(store, new byte[CLOCK_BYTES]));
+        openedUptimeMillis = clock.getLong();
+        size = clock.getLong();
+        volume = size == 0 ? Volume.NONE : new Volume(clock.getLong(), clock.getLong());
     }
 
-    private static long count(Datastore store) {
-        long count = 0;
-        try (Cursor<Datastore.Row> rows = AGES.rows(store)) {
-            while (rows.next() != null) {
-                count++;
-            }
-        }
-        return count;
-    }
-
-    boolean isIndexed() {
-        return indexed;
-    }
-
-    /** Indexes the next entries, and returns whether there are more. */
-    synchronized boolean indexSome() {
-        if (indexed) {
-            return false;
-        }
-        WriteBatch batch = new WriteBatch();
-        if (indexedUpTo == null) {
-            TrashIndex.deleteAll(batch);
-        }
-        List<TrashEntry> page = list(indexedUpTo).take(LocalTrash.BATCH);
-        page.forEach(entry -> TrashIndex.put(batch, entry));
-        store.write(batch, Datastore.Durability.LATER);
-        if (page.size() == LocalTrash.BATCH) {
-            indexedUpTo = page.get(page.size() - 1).cid();
-            return true;
-        }
-        indexed = true;
-        saveClock();
-        return false;
-    }
-
-    /** Whether a datastore has an entry. Needs no open store, so the tracker never waits for the count. */
+    /** Whether a datastore has an entry. Needs no open store. */
     static boolean contains(Datastore store, Cid cid) {
         return ENTRIES.contains(store, cid);
     }
@@ -171,32 +124,13 @@ final class TrashStore {
         return size;
     }
 
-    /** Adds up the sizes unless the sum is stored, which takes about a second per million entries. */
-    synchronized void measure() {
-        if (volume != null) {
-            return;
-        }
-        Volume sum = Volume.NONE;
-        try (Cursor<Datastore.Row> rows = ENTRIES.rows(store)) {
-            for (Datastore.Row row = rows.next(); row != null; row = rows.next()) {
-                sum = sum.plus(ByteBuffer.wrap(row.value()).getLong(2 * Long.BYTES), 1);
-            }
-        }
-        volume = sum;
-    }
-
     /** The number and the size of the entries, in words. Never blocks. */
     String amount() {
         Volume known = volume;
         String pins = ReportTexts.pins(size);
-        return known == null || known.unsized() >= size
+        return known.unsized() >= size
                 ? pins
                 : pins + " with " + (known.unsized() > 0 ? "at least " : "") + ReportTexts.size(known.bytes());
-    }
-
-    private synchronized void addToVolume(Volume change) {
-        Volume known = volume;
-        volume = known == null ? null : known.plus(change);
     }
 
     /** The uptime clock in milliseconds. */
@@ -210,15 +144,11 @@ final class TrashStore {
     }
 
     private WriteBatch withClock(WriteBatch batch, long entries, Volume change) {
-        ByteBuffer value = ByteBuffer.allocate(CLOCK_BYTES).putLong(uptimeMillis());
-        Volume known = volume;
-        if (indexed) {
-            value.putLong(entries);
-        }
-        if (indexed && known != null) {
-            value.putLong(known.bytes() + change.bytes()).putLong(known.unsized() + change.unsized());
-        }
-        return batch.put(CLOCK, Arrays.copyOf(value.array(), value.position()));
+        Volume next = volume.plus(change);
+        ByteBuffer value =
+                ByteBuffer.allocate(CLOCK_BYTES).putLong(uptimeMillis()).putLong(entries);
+        return batch.put(
+                CLOCK, value.putLong(next.bytes()).putLong(next.unsized()).array());
     }
 
     @Nullable
@@ -234,7 +164,7 @@ final class TrashStore {
 
     /** Like {@link #list}, but may omit entries that do not match a filter. */
     Cursor<TrashEntry> candidates(TrashFilter filter, @Nullable Cid after) {
-        if (indexed && filter.limitsTime()) {
+        if (filter.limitsTime()) {
             List<TrashProtocol.Match> few = TrashIndex.scan(store, filter).take(MAX_SORTED);
             if (few.size() < MAX_SORTED) {
                 return entries(Cursor.of(few.stream()
@@ -246,7 +176,7 @@ final class TrashStore {
         return list(after);
     }
 
-    /** The entries that may match a filter, the latest unpin first. It needs {@link #isIndexed}. */
+    /** The entries that may match a filter, the latest unpin first. */
     Cursor<TrashEntry> latest(TrashFilter filter) {
         return entries(TrashIndex.scan(store, filter));
     }
@@ -280,7 +210,7 @@ final class TrashStore {
         if (!batch.isEmpty()) {
             store.write(withClock(batch, size + added, change), Datastore.Durability.LATER);
             size += added;
-            addToVolume(change);
+            volume = volume.plus(change);
         }
     }
 
@@ -297,7 +227,7 @@ final class TrashStore {
         }
         store.write(withClock(batch, size + added, change), Datastore.Durability.SYNC);
         size += added;
-        addToVolume(change);
+        volume = volume.plus(change);
     }
 
     /** Deletes journal entries without adopting them, which a disk allows that is too full for anything but deletions. */
@@ -360,7 +290,7 @@ final class TrashStore {
                 store.write(batch, Datastore.Durability.LATER);
             }
             size -= removed.size();
-            addToVolume(change);
+            volume = volume.plus(change);
         }
         return removed;
     }

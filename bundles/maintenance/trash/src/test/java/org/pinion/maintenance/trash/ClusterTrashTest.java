@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.pinion.common.migration.Migrations;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -145,7 +146,7 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
     }
 
     @Test
-    void theIndexAgreesWithTheEntriesAfterRestartsAndRollbacks() {
+    void theIndexAgreesWithTheEntriesAfterRestartsAndMigrations() {
         Random random = new Random(1);
         byte[] clock = "trash/clock".getBytes(StandardCharsets.US_ASCII);
         trash(first, everywhere(0));
@@ -157,10 +158,11 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
                 case 2 -> {
                     first.trash.close();
                     if (random.nextBoolean()) {
-                        first.write(batch -> TrashIndex.deleteAll(batch.put(
-                                Space.META,
-                                clock,
-                                Arrays.copyOf(first.world.store.get(Space.META, clock), Long.BYTES))));
+                        byte[] uptime = Arrays.copyOf(first.world.store.get(Space.META, clock), Long.BYTES);
+                        first.write(batch -> batch.put(Space.META, clock, uptime)
+                                .deleteAll(Space.META, "trash/n/")
+                                .deleteAll(Space.META, "store/format"));
+                        Migrations.run(first.world.store, "memory", line -> {});
                     }
                     first.startTrash(TrashPeer.RETENTION);
                 }

@@ -37,8 +37,11 @@ final class FollowerPins {
             ColumnCodec.EMPTY,
             "the pins that a follower has made itself, and may remove");
 
-    private static final SingleRow<byte[]> MIGRATED =
-            SingleRow.source(Space.TRACKER, "f", ColumnCodec.EMPTY, "the pins of an earlier release are among those");
+    private static final SingleRow<byte[]> ADOPTED = SingleRow.source(
+            Space.TRACKER,
+            "f",
+            ColumnCodec.EMPTY,
+            "the pins that were tracked before the first of those rows are among them");
     private static final int BATCH = 512;
 
     private final Part<Datastore> store;
@@ -49,10 +52,10 @@ final class FollowerPins {
         this.rows = rows;
     }
 
-    /** The first call migrates the rows, so it has to precede the first new row of a pin that the node has. */
+    /** The first call adopts the tracked pins, so it has to precede the first new row of a pin that the node has. */
     boolean contains(Cid cid) {
-        if (!MIGRATED.exists(store.get())) {
-            migrate();
+        if (!ADOPTED.exists(store.get())) {
+            adopt();
         }
         return MADE.contains(store.get(), cid);
     }
@@ -65,8 +68,8 @@ final class FollowerPins {
         write(new WriteBatch(Purpose.MAKING_ROOM).delete(MADE, cid));
     }
 
-    /** Earlier releases treated every pin as the follower's. A full peer needs the entries to unpin anything. */
-    private void migrate() {
+    /** A tracker without these entries has treated every pin as its own. A full peer needs the entries to unpin anything. */
+    private void adopt() {
         WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
         try (Cursor<Tracked> all = rows.list(null)) {
             for (Tracked tracked = all.next(); tracked != null; tracked = all.next()) {
@@ -80,7 +83,7 @@ final class FollowerPins {
                 }
             }
         }
-        write(batch.mark(MIGRATED));
+        write(batch.mark(ADOPTED));
     }
 
     private void write(WriteBatch batch) {

@@ -234,7 +234,7 @@ public final class StoredRows implements TrackRows {
         }
     }
 
-    /** Stages the removal of the totals and the index, which an earlier release may have left behind the rows. */
+    /** Stages the removal of the totals and the index, which are then built again. */
     void dropDerived(WriteBatch batch) {
         startRecount();
         exact = false;

@@ -26,8 +26,7 @@ import org.pinion.spi.Pin;
  * | version 1 | phase | flags | 4 bytes attempts | 8 bytes since, ms since 1970 | error, UTF-8 |
  * </pre>
  *
- * <p>Flag 1 is the priority. Flag 2 inverts the default of {@code recursive}, which is true only in the phase {@code PINNED},
- * so that the rows of earlier releases need no migration.
+ * <p>Flag 1 is the priority. Flag 2 inverts the default of {@code recursive}, which is true only in the phase {@code PINNED}.
  *
  * @param phase the result of the last operation
  * @param attempts the number of attempts

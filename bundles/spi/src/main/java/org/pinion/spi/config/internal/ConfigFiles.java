@@ -78,15 +78,6 @@ public interface ConfigFiles {
      */
     List<String> obstacles(List<Listener> wanted, List<Listener> own);
 
-    /**
-     * Appends entries to {@code cluster.features} of a stopped peer, and changes no other setting.
-     *
-     * @param flags as for {@link #read}
-     * @throws IOException if the file cannot be written, or the environment overrides it
-     */
-    void changeFeatures(Path folder, Map<String, String> environment, Map<String, String> flags, List<String> entries)
-            throws IOException;
-
     /** The peer's id from identity.json. */
     PeerId identity(Path folder, Map<String, String> environment) throws IOException;
 

@@ -55,7 +55,7 @@ public final class SyncMark implements AutoCloseable {
         this.position = position;
     }
 
-    /** The mark in a store's folder; empty if there is none, as in stores of earlier releases, or if it is damaged. */
+    /** The mark in a store's folder; empty if there is none, or it is damaged. */
     public static Optional<Position> read(Path folder) throws IOException {
         Path path = folder.resolve(FILE);
         if (!Files.isRegularFile(path) || Files.size(path) != BYTES) {

@@ -30,7 +30,7 @@ import org.pinion.spi.placement.PlacementRules;
 /**
  * The index of the pin set by holder. Pins with the same allocations, replication factors and placement rules form a group, so the effect of a lost
  * peer can be counted without reading a pin. Meta pins have no content and are in no group. Thread-safe; may block on the disk.
- * The groups are never partial: while they are being built after an upgrade, calls fail with {@code UNAVAILABLE}.
+ * The groups are never partial.
  */
 @ProviderType
 public interface PinGroups {

@@ -106,7 +106,7 @@ public final class DagCheck implements OfflineCheck {
             set.stage(batch, DagNode.parse(Multihash.ofBytes(row.key()), row.value()));
             store.write(batch, Durability.LATER);
         });
-        byte[] version = compacted.any() ? CrdtRows.compactedVersion(store) : CrdtRows.BASE_VERSION;
+        byte[] version = compacted.any() ? CrdtRows.COMPACTED_VERSION : CrdtRows.BASE_VERSION;
         store.write(new WriteBatch(Purpose.RECORDS).put(CrdtRows.VERSION, version), Durability.SYNC);
     }
 

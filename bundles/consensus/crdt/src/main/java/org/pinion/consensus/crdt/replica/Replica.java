@@ -119,12 +119,10 @@ public final class Replica {
         }
         if (version != null && !Arrays.equals(version, CrdtRows.BASE_VERSION) && !CrdtRows.isCompacted(version)) {
             throw new ClusterException(
-                    ErrorCode.STORAGE, "the CRDT's data have version " + version[0] + ", this program knows 1 to 3");
+                    ErrorCode.STORAGE, "the CRDT's data have version " + version[0] + ", this program knows 1 and 3");
         }
         if (version == null) {
-            WriteBatch batch = new WriteBatch(Purpose.RECORDS)
-                    .put(CrdtRows.VERSION, CrdtRows.BASE_VERSION)
-                    .mark(CrdtRows.SHARING);
+            WriteBatch batch = new WriteBatch(Purpose.RECORDS).put(CrdtRows.VERSION, CrdtRows.BASE_VERSION);
             if (pins.size() > 0) {
                 batch.mark(CrdtRows.ADOPTED);
             }

@@ -207,7 +207,7 @@ public final class SnapshotMerge {
             Row row = rows.next();
             while (row != null) {
                 WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-                batch.put(CrdtRows.VERSION, CrdtRows.compactedVersion(store));
+                batch.put(CrdtRows.VERSION, CrdtRows.COMPACTED_VERSION);
                 for (int i = 0; i < ROWS_AT_ONCE && row != null; i++, row = rows.next()) {
                     pruned.addRow(batch, row.key(), row.value());
                     batch.delete(Space.ELEMENTS, row.key());

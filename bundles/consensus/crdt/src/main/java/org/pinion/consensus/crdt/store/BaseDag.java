@@ -109,6 +109,6 @@ public final class BaseDag {
         if (!level.isEmpty()) {
             DagHeads.load(store).add(batch, level.get(0), height);
         }
-        batch.put(CrdtRows.VERSION, CrdtRows.BASE_VERSION).mark(CrdtRows.SHARING);
+        batch.put(CrdtRows.VERSION, CrdtRows.BASE_VERSION);
     }
 }

@@ -74,9 +74,8 @@ final class BucketRows {
      * Stages additions. Call it at most once per batch.
      *
      * @param entries each is two bytes that name its bucket, and then the entry
-     * @param share whether the layout version allows shared rows
      */
-    void add(WriteBatch batch, List<byte[]> entries, boolean share) {
+    void add(WriteBatch batch, List<byte[]> entries) {
         Map<Byte, ByteArrayOutputStream> groups = new TreeMap<>();
         for (byte[] entry : entries) {
             groups.computeIfAbsent(entry[0], first -> new ByteArrayOutputStream())
@@ -86,7 +85,7 @@ final class BucketRows {
             byte[] key = sharedKey(first);
             byte[] before = read(key);
             byte[] shared = ByteArrays.concat(before, added.toByteArray());
-            if (share && shared.length <= MAX_SHARED_BYTES) {
+            if (shared.length <= MAX_SHARED_BYTES) {
                 batch.put(column.space(), key, shared);
                 return;
             }

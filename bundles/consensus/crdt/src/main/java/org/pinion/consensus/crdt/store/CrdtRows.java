@@ -27,7 +27,6 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 
@@ -154,40 +153,24 @@ public final class CrdtRows {
             ColumnCodec.BYTES.describedAs("CID"),
             "the last node that undid a removed peer's changes");
 
-    public static final SingleRow<byte[]> SHARING = SingleRow.source(
-            Space.META,
-            "consensus/crdt/sharing",
-            ColumnCodec.EMPTY,
-            "0.4.0 or later created the data, so a compaction may write format 6; older data keeps a layout that allows a rollback");
-
     public static final SingleRow<byte[]> VERSION = SingleRow.source(
             Space.META,
             "consensus/crdt/version",
             ColumnCodec.BYTES.describedAs("u8"),
-            "the layout: 1 without pruned nodes, 2 with them, 3 with shared rows, 0 during a repair");
+            "the layout: 1 without pruned nodes, 3 with them, 0 during a repair");
 
     public static final byte[] BASE_VERSION = {1};
-    /**
-     * The version after the first compaction. Releases that know only version 1 would try to fetch the pruned nodes.
-     */
-    public static final byte[] COMPACTED_VERSION = {2};
-
-    /** Replaces {@link #COMPACTED_VERSION} if there is a {@link #SHARING} row. Releases up to 0.3.0 would overlook shared rows. */
-    public static final byte[] SHARED_VERSION = {3};
+    /** The version after the first compaction. */
+    public static final byte[] COMPACTED_VERSION = {3};
 
     /** The layout version while a repair rebuilds the elements. A peer that finds it refuses to start. */
     public static final byte[] REPAIRING_VERSION = {0};
 
     private CrdtRows() {}
 
-    /** Returns the layout version that a datastore has once it has pruned nodes. */
-    public static byte[] compactedVersion(Datastore store) {
-        return SHARING.exists(store) ? SHARED_VERSION : COMPACTED_VERSION;
-    }
-
     /** Returns true if a layout version is one with pruned nodes. */
     public static boolean isCompacted(byte @Nullable [] version) {
-        return Arrays.equals(version, COMPACTED_VERSION) || Arrays.equals(version, SHARED_VERSION);
+        return Arrays.equals(version, COMPACTED_VERSION);
     }
 
     /** The key and node that identify an element, a tombstone or a retained value. */

@@ -35,14 +35,12 @@ public final class PrunedNodes {
     /** The length of a multihash's prefix: the code of SHA2-256 and the digest length. */
     private static final int HASH_START = 2;
 
-    private final Datastore store;
     private final Column<byte[], byte[]> column;
     private final BucketRows buckets;
     private volatile boolean any;
 
     /** Opens the set in {@link CrdtRows#PRUNED} or {@link CrdtRows#PRUNED_REMOTELY}. */
     public PrunedNodes(Datastore store, Column<byte[], byte[]> column) {
-        this.store = store;
         this.column = column;
         buckets = new BucketRows(store, column, REST_BYTES, PrunedNodes::sorted);
         any = !column.isEmpty(store);
@@ -73,16 +71,12 @@ public final class PrunedNodes {
 
     /** Stages the addition of nodes, and the layout version that their rows need. Call it at most once per batch. */
     public void add(WriteBatch batch, Collection<Multihash> blocks) {
-        byte[] version = CrdtRows.compactedVersion(store);
-        batch.put(CrdtRows.VERSION, version);
-        buckets.add(
-                batch,
-                blocks.stream().map(PrunedNodes::entry).toList(),
-                Arrays.equals(version, CrdtRows.SHARED_VERSION));
+        batch.put(CrdtRows.VERSION, CrdtRows.COMPACTED_VERSION);
+        buckets.add(batch, blocks.stream().map(PrunedNodes::entry).toList());
         any = any || !blocks.isEmpty();
     }
 
-    /** Snapshots and earlier releases need the entries of a bucket sorted. */
+    /** Snapshots need the entries of a bucket sorted. */
     private static byte[] sorted(byte[] rests) {
         Set<byte[]> distinct = new TreeSet<>(Arrays::compareUnsigned);
         for (int at = 0; at < rests.length; at += REST_BYTES) {

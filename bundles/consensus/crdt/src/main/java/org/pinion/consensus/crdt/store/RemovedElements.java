@@ -15,7 +15,6 @@ package org.pinion.consensus.crdt.store;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -95,7 +94,7 @@ public final class RemovedElements {
                 decode(row.value()).forEach(fingerprint -> entries.add(slot.entry(fingerprint)));
                 batch.delete(Space.META, row.key());
             }
-            buckets.add(batch, entries, Arrays.equals(CrdtRows.VERSION.get(store), CrdtRows.SHARED_VERSION));
+            buckets.add(batch, entries);
             return row == null ? null : row.key();
         }
     }

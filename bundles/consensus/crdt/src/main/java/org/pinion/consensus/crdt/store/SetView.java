@@ -43,7 +43,7 @@ public interface SetView {
      *
      * @param block the node that set it
      * @param priority that node's priority
-     * @param lineage what it was derived from; plain if an earlier release merged it
+     * @param lineage what it was derived from; plain if its row has no lineage
      */
     record StoredElement(Multihash block, long priority, Lineage lineage) {
         public long fingerprint() {

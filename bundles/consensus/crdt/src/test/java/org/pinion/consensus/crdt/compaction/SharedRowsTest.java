@@ -17,17 +17,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.pinion.consensus.crdt.MemoryStore;
+import org.pinion.common.migration.Migrations;
 import org.pinion.consensus.crdt.TestReplica;
 import org.pinion.consensus.crdt.offline.DagCheck;
 import org.pinion.consensus.crdt.replica.ReplicaTest;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.PrunedNodes;
-import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.consensus.internal.PinWrite.Intent;
 import org.pinion.spi.datastore.Datastore;
@@ -35,14 +37,9 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.internal.KeySearch;
 
-/** The rows of pruned nodes and packed removals, in a datastore of this release and in one of 0.3.0. */
+/** The rows of pruned nodes and packed removals. */
 class SharedRowsTest {
     private final TestReplica peer = new TestReplica();
-
-    private void createdByAnEarlierRelease() {
-        peer.store.write(new WriteBatch().delete(CrdtRows.SHARING), Datastore.Durability.SYNC);
-        peer.reopen();
-    }
 
     private void pinUnpinAndCompact(int count) {
         for (int i = 0; i < count; i++) {
@@ -66,7 +63,7 @@ class SharedRowsTest {
     }
 
     @Test
-    void aShortHistoryLeavesFewRowsInAVersionThatEarlierReleasesRefuse() {
+    void aShortHistoryLeavesFewRows() {
         pinUnpinAndCompact(600);
 
         assertThat(prunedRows()).hasSizeBetween(1, 256);
@@ -91,19 +88,20 @@ class SharedRowsTest {
     }
 
     @Test
-    void anUpgradedPeerKeepsTheRowsThatItsEarlierReleaseReads() {
-        createdByAnEarlierRelease();
+    void dataWithoutSharedRowsGetsThemAfterItsMigration() {
+        peer.store.write(new WriteBatch().put(CrdtRows.VERSION, new byte[] {2}), Datastore.Durability.SYNC);
+        Migrations.run(peer.store, "memory", line -> {});
+        assertThat(version()).containsExactly(3);
+        peer.reopen();
+
         pinUnpinAndCompact(50);
 
-        assertThat(prunedRows()).isNotEmpty().allMatch(row -> row.key().length == 3);
-        assertThat(removalRows()).isNotEmpty().allMatch(row -> row.key().length == 19);
-        assertThat(version()).containsExactly(2);
+        assertThat(prunedRows()).isNotEmpty().allMatch(row -> row.key().length == 2);
     }
 
     @Test
     void sharedRowsAreSpreadWhenFullAndASnapshotDoesNotShowThem() {
         Random random = new Random(1);
-        MemoryStore earlier = new MemoryStore();
         List<Multihash> all = new ArrayList<>();
         for (int round = 0; round < 25; round++) {
             List<Multihash> nodes = new ArrayList<>();
@@ -116,7 +114,6 @@ class SharedRowsTest {
             PrunedNodes pruned = new PrunedNodes(peer.store, CrdtRows.PRUNED);
             assertThat(nodes).noneMatch(pruned::contains);
             add(peer.store, nodes);
-            add(earlier, nodes);
             all.addAll(nodes);
         }
 
@@ -125,12 +122,16 @@ class SharedRowsTest {
                 .anyMatch(row -> row.key().length == 2)
                 .anyMatch(row -> row.key().length == 3)
                 .allMatch(row -> row.value().length <= 4096);
+        HexFormat hex = HexFormat.of();
+        Map<String, String> buckets = new TreeMap<>();
+        all.stream()
+                .map(node -> hex.formatHex(node.bytes(), 2, 10))
+                .sorted()
+                .forEach(entry -> buckets.merge("66" + entry.substring(0, 4), entry.substring(4), String::concat));
         assertThat(DagCompactionTest.rows(peer))
                 .filteredOn(row -> row.key()[0] == 'f')
-                .map(SnapshotRows::encode)
-                .containsExactlyElementsOf(earlier.scan(Space.ELEMENTS, CrdtRows.NOTHING, null)
-                        .map(SnapshotRows::encode)
-                        .take(Integer.MAX_VALUE));
+                .map(row -> Map.entry(hex.formatHex(row.key()), hex.formatHex(row.value())))
+                .containsExactlyElementsOf(buckets.entrySet());
     }
 
     private static void add(Datastore store, List<Multihash> nodes) {

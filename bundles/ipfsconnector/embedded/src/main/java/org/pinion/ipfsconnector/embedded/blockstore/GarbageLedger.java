@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GarbageLedger {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.ipfsconnector.embedded");
-    /** Earlier releases, which would not keep this row current, delete all rows with its first letter at their start. */
+    /** A rebuild of the index of the pins deletes this row too. */
     private static final SingleRow<byte[]> COLLECTED = SingleRow.derived(
             Space.NODE, "m/gc", ColumnCodec.EMPTY, "nothing has become garbage since the last collection");
 

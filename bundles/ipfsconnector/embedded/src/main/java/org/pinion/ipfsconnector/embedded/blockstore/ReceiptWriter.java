@@ -112,7 +112,7 @@ public final class ReceiptWriter {
         }
     }
 
-    /** The blocks also await their pin as those of a stream do, for a write that has no owner, and for an earlier release. */
+    /** The blocks also await their pin as those of a stream do, for a write that has no owner. */
     private List<ReceiptRow> putRows() {
         long add = store.pendingPins().next();
         WriteBatch batch = new WriteBatch(Purpose.RECORDS);

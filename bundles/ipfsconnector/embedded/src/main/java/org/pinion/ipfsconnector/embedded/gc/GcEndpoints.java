@@ -110,9 +110,7 @@ public final class GcEndpoints implements EndpointProvider {
         PeerOutcome<CommandResult> outcome = queries.ask(peer, LeaseRelease.QUERY, new LeaseRelease.Request(force));
         if (outcome.kind() == PeerOutcome.Kind.UNSUPPORTED) {
             throw new ClusterException(
-                    ErrorCode.NOT_SUPPORTED,
-                    names.get().name(peer)
-                            + " uses Kubo, which has no leases, or an earlier release, whose leases end after an idle hour");
+                    ErrorCode.NOT_SUPPORTED, names.get().name(peer) + " uses Kubo, which has no leases");
         }
         return outcome.orThrow();
     }
@@ -130,7 +128,7 @@ public final class GcEndpoints implements EndpointProvider {
         GcStatus.Report report = outcome.response().orElse(null);
         if (report == null) {
             String state = outcome.isUnknown() ? "unreachable" : "unsupported";
-            String message = outcome.isUnknown() ? outcome.error() : "it uses Kubo, IPFS Cluster or an earlier release";
+            String message = outcome.isUnknown() ? outcome.error() : "it uses Kubo or IPFS Cluster";
             return new PeerGcStatus(outcome.peer(), name, state, null, null, null, null, null, null, null, message);
         }
         return new PeerGcStatus(

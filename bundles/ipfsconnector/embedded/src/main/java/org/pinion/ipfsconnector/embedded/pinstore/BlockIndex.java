@@ -25,7 +25,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipfsconnector.embedded.pinstore.NodeIndexRows.ListHead;
@@ -74,13 +73,7 @@ public final class BlockIndex {
 
     private byte @Nullable [] readState() {
         try {
-            byte[] flat = NodeIndexRows.FLAT_STATE.get(datastore);
-            if (flat == null) {
-                return NodeIndexRows.STATE.get(datastore);
-            }
-            // With its own state row, 0.2.0 would trust lists that leave blocks to a subtree, and collect those blocks.
-            writeState(() -> new WriteBatch(Purpose.MAKING_ROOM).delete(NodeIndexRows.FLAT_STATE), flat, false);
-            return flat;
+            return NodeIndexRows.STATE.get(datastore);
         } catch (CorruptDataException corrupt) {
             return null;
         }
@@ -98,20 +91,17 @@ public final class BlockIndex {
     }
 
     private void reset(byte[] state) {
-        writeState(
-                () -> new WriteBatch(Purpose.MAKING_ROOM).deleteAll(Space.NODE, NodeRows.INDEX),
-                state,
-                Arrays.equals(state, BUILT));
-    }
-
-    private void writeState(Supplier<WriteBatch> deletion, byte[] state, boolean hasNoPins) {
         try {
-            WriteBatch batch = deletion.get().put(NodeIndexRows.STATE, state);
-            datastore.write(hasNoPins ? PinTally.stageEmpty(batch) : batch, Durability.LATER);
+            WriteBatch batch = deletion().put(NodeIndexRows.STATE, state);
+            datastore.write(Arrays.equals(state, BUILT) ? PinTally.stageEmpty(batch) : batch, Durability.LATER);
         } catch (ClusterException diskFull) {
             // The node must open so that it can free space. Without the row, the next start resets the index again.
-            datastore.write(deletion.get(), Durability.LATER);
+            datastore.write(deletion(), Durability.LATER);
         }
+    }
+
+    private static WriteBatch deletion() {
+        return new WriteBatch(Purpose.MAKING_ROOM).deleteAll(Space.NODE, NodeRows.INDEX);
     }
 
     /** Whether the build has passed every pin. Never blocks. */

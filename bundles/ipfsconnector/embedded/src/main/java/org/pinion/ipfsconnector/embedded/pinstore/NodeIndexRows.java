@@ -34,17 +34,8 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 
-/**
- * Encodes the rows that are derived from the node's pins. An earlier release that lacks its own state row deletes them all at its start,
- * so none survives a release that would misread it or would not update it.
- */
+/** Encodes the rows that are derived from the node's pins. Without the state row, the node deletes them all and builds them again. */
 final class NodeIndexRows {
-    static final SingleRow<byte[]> FLAT_STATE = SingleRow.derived(
-            Space.NODE,
-            "m",
-            ColumnCodec.BYTES.describedAs("as the next row"),
-            "the state of the index of 0.2.0, whose lists have no subtrees");
-
     static final SingleRow<byte[]> STATE = SingleRow.derived(
             Space.NODE,
             "m\0",

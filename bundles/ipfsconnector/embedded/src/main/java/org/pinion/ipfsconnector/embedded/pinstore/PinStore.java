@@ -340,7 +340,7 @@ public final class PinStore {
         return pinned == null || pinned == 0 ? pinned : Integer.valueOf(NodeRows.depth(mark));
     }
 
-    /** The CIDs that are marked as local. An earlier release leaves the mark when it removes a pin. */
+    /** The CIDs that are marked as local. A mark without a pin does not count. */
     public Cursor<Cid> localRoots() {
         return ReadableRows.of(datastore, NodeRows.LOCAL_PIN.prefix(), row -> NodeRows.LOCAL_PIN.keyOf(row.key()));
     }

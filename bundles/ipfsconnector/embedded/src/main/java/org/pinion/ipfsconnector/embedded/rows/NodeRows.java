@@ -32,7 +32,7 @@ import org.pinion.toolkit.internal.CopyStore.Receipt;
 
 /** The node's rows. The blocks themselves are in their own space, by multihash, and {@code NodeIndexRows} has the index of the pins. */
 public final class NodeRows {
-    /** The start of the keys of all rows that an earlier release deletes at its start, because it would not keep them current. */
+    /** The start of the keys of all rows that are deleted when the index of the pins is rebuilt. */
     public static final String INDEX = "m";
 
     private static final ColumnCodec<byte[]> DHT_KEY = ColumnCodec.BYTES.describedAs("the SHA-256 of the multihash");
@@ -41,7 +41,7 @@ public final class NodeRows {
             "b",
             ColumnCodec.MULTIHASH,
             ColumnCodec.BYTES.describedAs(
-                    "varint of twice its size, plus 1 for a leaf; from 4 KiB on its CRC-32C, which earlier releases ignore"),
+                    "varint of twice its size, plus 1 for a leaf; from 4 KiB on usually its CRC-32C"),
             "a stored block");
 
     public static final Column<Multihash, byte[]> UNSYNCED = Column.source(
@@ -198,7 +198,7 @@ public final class NodeRows {
      *
      * @param bytes its size
      * @param leaf whether it is known to have no links when read as dag-pb
-     * @param checksum its CRC-32C; null if it is small or an earlier release stored it
+     * @param checksum its CRC-32C; null if it is small or its row has none
      */
     public record Entry(int bytes, boolean leaf, @Nullable Integer checksum) {
         /** Whether the block must be read to find its links. */

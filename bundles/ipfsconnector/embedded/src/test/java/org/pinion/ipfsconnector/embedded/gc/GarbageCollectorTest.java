@@ -151,7 +151,7 @@ class GarbageCollectorTest {
         List<Block> pinned = TestNode.deepFile(2, 60_000);
         node.pin(put(pinned));
         List<Block> garbage = garbage();
-        TestStores.startEarlierRelease(store);
+        TestStores.dropPinIndex(store);
         Blockstore blocks = TestStores.blocks(store, System::nanoTime);
         assertThat(MarkFilter.passes(blocks.count(), 4096)).isGreaterThan(4);
 

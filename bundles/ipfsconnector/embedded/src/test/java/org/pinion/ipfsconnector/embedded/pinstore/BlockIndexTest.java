@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.common.migration.Migrations;
 import org.pinion.ipfsconnector.embedded.FaultyStore;
 import org.pinion.ipfsconnector.embedded.TestNode;
 import org.pinion.ipfsconnector.embedded.TestStores;
@@ -167,7 +168,7 @@ class BlockIndexTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4})
     @Tag("slow")
-    void randomChangesWithCrashesAndRollbacksLeaveAnExactIndex(long seed) throws Exception {
+    void randomChangesWithCrashesAndRebuildsLeaveAnExactIndex(long seed) throws Exception {
         Random random = new Random(seed);
         List<Block> file = TestNode.deepFile(1, 1000);
         blocks.put(file, null);
@@ -187,7 +188,7 @@ class BlockIndexTest {
             try {
                 switch (random.nextInt(16)) {
                     case 0 -> {
-                        TestStores.startEarlierRelease(store);
+                        TestStores.dropPinIndex(store);
                         store.write(
                                 new WriteBatch().put(NodeRows.PIN, root.cid(), NodeRows.pinned(root.depth(), "")),
                                 Durability.LATER);
@@ -228,9 +229,24 @@ class BlockIndexTest {
     }
 
     @Test
+    void anIndexWithoutSubtreesStaysValidAfterItsMigration() {
+        pin(node(List.of(leaf(1))));
+        settle();
+        store.write(
+                new WriteBatch().delete(NodeIndexRows.STATE).put(Space.NODE, new byte[] {'m'}, new byte[] {1}),
+                Durability.LATER);
+
+        Migrations.run(store, "memory", line -> {});
+        start();
+
+        assertThat(pins.index().isComplete()).isTrue();
+        assertThat(pins.index().findPin(leaf(1), root -> true)).isPresent();
+    }
+
+    @Test
     void aBuildResumesAfterARestart() {
         IntStream.range(0, 2000).forEach(number -> pin(node(List.of(leaf(number)))));
-        TestStores.startEarlierRelease(store);
+        TestStores.dropPinIndex(store);
         start();
         assertThat(pins.tally().get()).isEmpty();
         assertThat(step()).isTrue();
@@ -247,7 +263,7 @@ class BlockIndexTest {
         Cid inner = node(List.of(leaf(1)));
         pin(node(List.of(inner)));
         faulty.corrupt(Space.BLOCKS, inner.multihash().bytes());
-        TestStores.startEarlierRelease(store);
+        TestStores.dropPinIndex(store);
         start();
         settle();
         assertThat(pins.index().isComplete()).isFalse();

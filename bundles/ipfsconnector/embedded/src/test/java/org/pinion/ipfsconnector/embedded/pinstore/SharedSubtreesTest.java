@@ -263,7 +263,7 @@ class SharedSubtreesTest {
         Cid shared = folderOfFiles(FILES);
         Set<Cid> versions = Set.of(pinVersion(shared, 1), pinVersion(shared, 2));
         int rows = listRows();
-        TestStores.startEarlierRelease(store);
+        TestStores.dropPinIndex(store);
 
         start();
         new PinIndexer(blocks, pins, health).step(() -> {});

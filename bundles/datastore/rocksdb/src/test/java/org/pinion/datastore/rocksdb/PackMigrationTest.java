@@ -23,9 +23,9 @@ import static org.pinion.itests.testkit.contract.ScanResult.key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.StampedLock;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,19 +34,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.common.migration.PackMigration;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.SmallDisk;
+import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
 
-class PackConversionTest {
+class PackMigrationTest {
     private TestStore test;
-    private PackFiles files;
 
     @BeforeEach
     void prepare(@TempDir Path root) {
         test = new TestStore(root);
-        files = new PackFiles(test.folder);
     }
 
     @AfterEach
@@ -57,61 +58,64 @@ class PackConversionTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void everyByteIsReadBeforeDuringAndAfterAConversionThatIsKilledOften(boolean withLengths) throws IOException {
-        test.writePacks(7, withLengths);
-        Map<String, String> before = DiskFaults.fingerprint(files.folder());
-        test.open().assertHas(IntStream.range(0, 70));
-        assertThat(DiskFaults.fingerprint(files.folder())).isEqualTo(before);
+    void everyByteIsReadAfterAMigrationThatStopsAfterAnyBatch(boolean withLengths) throws IOException {
+        boolean finished = false;
+        for (int batches = 0; !finished; batches++) {
+            test.close();
+            test = new TestStore(Files.createTempDirectory(test.root, "run"));
+            // A segment of a later release has the number of the first pack.
+            test.open().put(70, 80);
+            test.close();
+            test.writePacks(7, withLengths);
+            finished = migrate(batches);
+            assertThat(finished).isEqualTo(batches == 3);
 
-        int kills = 0;
-        for (; test.store.unconvertedBytes() > 0 && kills < 20; kills++) {
-            BlockFiles blocks = test.store.disks();
-            PackConversion conversion = new PackConversion(blocks, new BlockMover(blocks, new StampedLock()), 15);
-            conversion.restart(false);
-            for (int step = 0; step < 5 && conversion.step(); step++) {
-                test.assertHas(IntStream.range(0, 70));
-            }
-            test.kill();
+            test.open().assertHas(IntStream.range(0, 80));
+            assertThat(PackMigration.isDue(test.store, test.folder)).isFalse();
+            TestStore.assertIndexIsConsistent(test.store);
+            test.settle();
+            assertThat(TestStore.segmentBytes(test.folder)).isEqualTo(80L * STORED);
+            test.assertHas(IntStream.range(0, 80));
         }
-
-        assertThat(kills).isBetween(3, 19);
-        assertThat(files.hasPacks()).isFalse();
-        assertThat(TestStore.segmentBytes(test.folder)).isEqualTo(70L * STORED);
-        test.assertHas(IntStream.range(0, 70));
-        TestStore.assertIndexIsConsistent(test.store);
     }
 
-    @Test
-    @Tag("slow")
-    void theRowsThatAConversionReadsGrowOnlyInProportionToTheBlocks() throws IOException {
-        test.writePacks(30, true);
-        BlockFiles blocks = test.open().store.disks();
-        PackConversion conversion = new PackConversion(blocks, new BlockMover(blocks, new StampedLock()), 20);
-        conversion.restart(false);
-        conversion.step();
-        test.remove(IntStream.range(285, 300));
-
-        for (int steps = 0; conversion.step(); steps++) {
-            assertThat(steps).isLessThan(100);
+    /** Also ends a batch after the first ten places, as a large store would. Returns whether the migration has finished. */
+    private boolean migrate(int batches) throws IOException {
+        AtomicInteger left = new AtomicInteger(batches);
+        try (RocksStore rows = new RocksStore(test.folder, test.settings())) {
+            Datastore failing = new ForwardingDatastore(rows) {
+                @Override
+                public void write(WriteBatch batch, Durability durability) {
+                    boolean isLarge = batch.changes().size() > 20;
+                    if (isLarge) {
+                        WriteBatch first = new WriteBatch();
+                        batch.changes().subList(0, 20).forEach(put -> first.put(put.space(), put.key(), put.value()));
+                        write(first, durability);
+                    }
+                    if (left.getAndDecrement() <= 0) {
+                        throw new CancellationException();
+                    }
+                    super.write(batch, durability);
+                }
+            };
+            PackMigration.run(failing, test.folder, false, line -> {});
+            return true;
+        } catch (CancellationException killed) {
+            return false;
         }
-
-        assertThat(conversion.placesRead()).as("for 15 windows").isLessThan(5 * 300);
-        assertThat(files.hasPacks()).isFalse();
-        assertThat(PackRows.byPack(test.store, 0).take(1)).isEmpty();
-        test.assertHas(IntStream.range(0, 285));
     }
 
     @Test
     void aPackThatAnEarlierReleaseLeftUnsyncedIsDropped() throws IOException {
         test.writePacks(2, true);
-        test.writeRows(new WriteBatch().mark(PackRows.UNSYNCED, 2L));
-        DiskFaults.truncate(files.pack(2), 7);
+        test.writeRows(new WriteBatch().put(Space.META, TestStore.packRow("store/unsynced/", 2), new byte[0]));
+        DiskFaults.truncate(test.pack(2), 7);
 
         test.open().settle();
 
         test.assertHas(IntStream.range(0, 10));
         assertThat(test.store.contains(Space.BLOCKS, key(10))).isFalse();
-        assertThat(test.store.unconvertedBytes()).isZero();
+        assertThat(test.undescribedBytes()).isZero();
     }
 
     @ParameterizedTest
@@ -119,8 +123,8 @@ class PackConversionTest {
     @Tag("slow")
     void damagedPacksAreRefusedAndAfterSalvageWaitForTheirRepair(boolean withLengths) throws IOException {
         test.writePacks(3, withLengths);
-        Path away = Files.move(files.pack(1), test.root.resolve("away"));
-        DiskFaults.damage(files.pack(3), "truncated");
+        Path away = Files.move(test.pack(1), test.root.resolve("away"));
+        DiskFaults.damage(test.pack(3), "truncated");
         assertThatThrownBy(test::open).hasMessageContainingAll("packs/1.pack, packs/3.pack", "Nothing was changed");
         RocksSalvage.run(test.folder, test.settings());
 
@@ -128,25 +132,27 @@ class PackConversionTest {
         assertThat(test.unavailable()).hasSize(15).isEqualTo(test.damaged(30));
         assertThat(test.store.maintenance().step()).isFalse();
 
-        Files.move(away, files.pack(1));
+        Files.move(away, test.pack(1));
+        test.restart();
         test.put(25, 30);
         test.settle();
         assertThat(test.damaged(30)).isEmpty();
         assertThat(test.store.missingFiles()).isNull();
-        assertThat(test.store.unconvertedBytes()).isZero();
+        assertThat(test.undescribedBytes()).isZero();
     }
 
     @Test
     void aPackThatTheIndexDoesNotKnowStaysUntilItIsDiscarded() throws IOException {
         test.writePacks(1, true);
-        Files.copy(files.pack(1), files.pack(2));
+        Files.copy(test.pack(1), test.pack(2));
 
         test.open().settle();
         test.store.compact(Space.BLOCKS);
-        assertThat(DiskFaults.files(test.folder, ".*pack")).containsExactly(files.pack(2));
-
+        Path unknown = new PackFiles(test.folder).segment(2);
+        assertThat(unknown).hasSize(10L * BLOCK);
         assertThat(test.store.recovered().discardSetAside()).isEqualTo(10L * BLOCK);
-        assertThat(files.hasPacks()).isFalse();
+        test.settle();
+        assertThat(unknown).doesNotExist();
     }
 
     @Test
@@ -159,24 +165,22 @@ class PackConversionTest {
         test.store.compact(Space.BLOCKS);
 
         assertThat(test.damaged(400)).isNotEmpty();
-        assertThat(DiskFaults.files(test.folder, ".*pack")).hasSize(40);
+        assertThat(TestStore.segmentBytes(test.folder)).isGreaterThanOrEqualTo(399L * BLOCK);
     }
 
     @Test
-    void aFullDiskIsConvertedWithinItsReserve(@TempDir Path place) throws IOException {
+    void aFullDiskIsMigratedWithinItsReserve(@TempDir Path place) throws IOException {
         Optional<SmallDisk> mounted = SmallDisk.mount(place, 32);
         assumeTrue(mounted.isPresent());
         try (SmallDisk disk = mounted.get();
                 TestStore small = new TestStore(disk.folder())) {
             small.writePacks(20, true);
-            small.open();
-            Files.write(disk.folder().resolve("other"), new byte[(int) small.store.availableBytes()]);
+            try (RocksStore rows = new RocksStore(small.folder, small.settings())) {
+                Files.write(disk.folder().resolve("other"), new byte[(int) rows.availableBytes()]);
+            }
 
-            small.settle();
+            small.open().settle();
 
-            assertThat(small.store.unconvertedBytes())
-                    .as(small.store.moveFailure())
-                    .isZero();
             small.assertHas(IntStream.range(0, 200));
         }
     }

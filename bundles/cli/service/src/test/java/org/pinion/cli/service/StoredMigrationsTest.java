@@ -1,0 +1,133 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.cli.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.pinion.cli.launcher.Providers;
+import org.pinion.common.migration.Migrations;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.DatastoreFactory;
+import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.datastore.internal.ForwardingDatastore;
+
+/** Interrupts the migration of each stored peer. The acceptance tests read all content from the result of an undisturbed one. */
+@Tag("slow")
+class StoredMigrationsTest {
+    private static final Path STORED =
+            Path.of(System.getProperty("pinion.root"), "itests/acceptance/src/test/resources/stored");
+    private static final byte[] FORMAT = "store/format".getBytes(StandardCharsets.US_ASCII);
+
+    static List<String> archives() throws IOException {
+        try (Stream<Path> files = Files.list(STORED)) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".tgz"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** A store never reorders writes, so a crash that loses the last ones leaves the same rows as an earlier failure. */
+    @ParameterizedTest
+    @MethodSource("archives")
+    void aMigrationThatStopsAfterAnyBatchEndsWithTheSameRows(String archive, @TempDir Path folder) throws Exception {
+        Process tar =
+                new ProcessBuilder("tar", "xzf", STORED.resolve(archive).toString(), "-C", folder.toString()).start();
+        assertThat(tar.waitFor()).isZero();
+        Path data = folder.resolve(Files.exists(folder.resolve("data")) ? "data" : "pinion/data");
+        String engine = Files.exists(data.resolve("mvstore")) ? "mvstore" : "rocksdb";
+        try (OpenDatastore stored = open(engine, data);
+                OpenDatastore whole = copyOf(stored, folder.resolve("whole"))) {
+            AtomicInteger writes = new AtomicInteger();
+            migrate(failingAfter(Integer.MAX_VALUE, whole, writes));
+            assertThat(writes).hasValueGreaterThan(2);
+            assertThat(Migrations.formatOf(whole, archive)).isEqualTo(Migrations.LAST);
+            List<String> expected = rows(whole);
+
+            for (int written = 0; written < writes.get(); written++) {
+                try (OpenDatastore store = copyOf(stored, folder.resolve("copy" + written))) {
+                    Datastore failing = failingAfter(written, store, new AtomicInteger());
+                    assertThatThrownBy(() -> migrate(failing)).hasMessageContainingAll("disk full", "Nothing is lost");
+                    migrate(store);
+                    assertThat(rows(store)).as("after %d batches", written).isEqualTo(expected);
+                }
+            }
+
+            whole.write(new WriteBatch().delete(Space.META, FORMAT), Datastore.Durability.SYNC);
+            migrate(whole);
+            assertThat(rows(whole)).as("after a salvage has lost the number").isEqualTo(expected);
+        }
+    }
+
+    private static void migrate(Datastore store) {
+        Migrations.run(store, "copy", line -> {});
+    }
+
+    private static Datastore failingAfter(int batches, Datastore store, AtomicInteger writes) {
+        return new ForwardingDatastore(store) {
+            @Override
+            public void write(WriteBatch batch, Durability durability) {
+                if (writes.getAndIncrement() >= batches) {
+                    throw new ClusterException(ErrorCode.STORAGE, "disk full");
+                }
+                super.write(batch, durability);
+            }
+        };
+    }
+
+    private static OpenDatastore open(String engine, Path folder) {
+        return Providers.one(DatastoreFactory.class, one -> one.name().equals(engine), engine)
+                .open(folder, Map.of());
+    }
+
+    private static OpenDatastore copyOf(Datastore source, Path folder) {
+        WriteBatch batch = new WriteBatch();
+        spaces().forEach(space ->
+                source.scan(space, new byte[0], null).forEach(row -> batch.put(space, row.key(), row.value())));
+        OpenDatastore copy = open("mvstore", folder);
+        copy.write(batch, Datastore.Durability.SYNC);
+        return copy;
+    }
+
+    private static List<String> rows(Datastore store) {
+        List<String> rows = new ArrayList<>();
+        HexFormat hex = HexFormat.of();
+        spaces().forEach(space -> store.scan(space, new byte[0], null)
+                .forEach(row -> rows.add(space + " " + hex.formatHex(row.key()) + " " + hex.formatHex(row.value()))));
+        return rows;
+    }
+
+    private static Stream<Space> spaces() {
+        return Stream.of(Space.values()).filter(space -> space != Space.BLOCKS);
+    }
+}
