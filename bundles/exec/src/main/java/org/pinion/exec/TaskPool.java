@@ -26,7 +26,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.pinion.common.RunningCalls;
 import org.pinion.spi.exec.internal.Workload;
 
 /**
@@ -133,7 +132,7 @@ final class TaskPool {
                 long began = System.nanoTime() | 1;
                 sinceNanos = began;
                 try {
-                    RunningCalls.run(task);
+                    task.run();
                 } catch (Throwable failure) {
                     thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
                 }
@@ -207,7 +206,7 @@ final class TaskPool {
         long began = System.nanoTime() | 1;
         hereSinceNanos = began;
         try {
-            RunningCalls.run(task);
+            task.run();
         } finally {
             hereSinceNanos = 0;
             count(began);

@@ -16,24 +16,26 @@ package org.pinion.supervision;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.dto.ServiceReferenceDTO;
+import org.osgi.service.component.ComponentConstants;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
 /**
- * The activations of components that have not returned. A component is due to be activated when it is satisfied and either immediate or
- * requested as a service. The component runtime does not say whether a thread is at it, so that is looked up for those. Thread-safe.
+ * The activations of components that have not returned. The component runtime has no state for that. A component is being activated if it
+ * is satisfied but not active, although it is immediate or requested as a service, and the components that it needs are active. Thread-safe.
  */
 final class Activations {
     /** An activation that takes longer is reported as one that does not return. */
@@ -43,24 +45,22 @@ final class Activations {
     private final ServiceComponentRuntime runtime;
     private final InstantSource clock;
 
-    /** By the component's ID. An entry outlasts its component, because a replacement has the same class names. */
-    private final Map<Long, Running> running = new ConcurrentHashMap<>();
+    /** By the component's ID. */
+    private final Map<Long, Running> running = new ConcurrentSkipListMap<>();
 
     /**
      * One activation.
      *
      * @param since when it was first seen
-     * @param place the component's constructor or activation method
      */
-    record Running(long componentId, ComponentDescriptionDTO description, Instant since, CallSite place) {
+    record Running(ComponentDescriptionDTO description, Instant since) {
         boolean isLate(Instant now) {
             return since.plus(BOUND).isBefore(now);
         }
 
         String reason(Instant now) {
             return "its activation has not returned for "
-                    + Duration.between(since, now).toSeconds() + " s: thread "
-                    + place.thread().getName() + " is in " + place.frame();
+                    + Duration.between(since, now).toSeconds() + " s";
         }
     }
 
@@ -72,45 +72,48 @@ final class Activations {
 
     /** The activations of all installed components. */
     List<Running> find() {
-        return find(runtime.getComponentDescriptionDTOs());
+        return find(runtime.getComponentDescriptionDTOs(), any -> true);
     }
 
-    /** The activations of some components. */
-    List<Running> find(Collection<ComponentDescriptionDTO> descriptions) {
+    /** The activations in one bundle. */
+    List<Running> find(Bundle bundle, Collection<ComponentDescriptionDTO> components) {
+        return find(components, one -> one.description.bundle.id == bundle.getBundleId());
+    }
+
+    /** Whether the activation of a component was running when it was last looked for. Never blocks. */
+    boolean wasRunning(long componentId) {
+        return running.containsKey(componentId);
+    }
+
+    private List<Running> find(Collection<ComponentDescriptionDTO> components, Predicate<Running> isCovered) {
         Map<Long, ComponentDescriptionDTO> due = new HashMap<>();
-        for (ComponentDescriptionDTO description : descriptions) {
+        for (ComponentDescriptionDTO description : components) {
             for (ComponentConfigurationDTO one : runtime.getComponentConfigurationDTOs(description)) {
-                if (isDue(description, one)) {
+                if (isDue(description, one) && !lacksService(description, one)) {
                     due.put(one.id, description);
                 }
             }
         }
-        locate(due);
-        List<Running> found = new ArrayList<>(running.values());
-        found.removeIf(one -> !due.containsKey(one.componentId));
-        return found;
-    }
-
-    /** The activations that were found earlier and still run, including those of components that are gone. */
-    List<Running> known() {
-        running.values().removeIf(one -> !one.place.isRunning());
-        return List.copyOf(running.values());
-    }
-
-    /** Whether the activation of a component was found earlier and still runs. Never blocks. */
-    boolean isRunning(long componentId) {
-        Running one = running.get(componentId);
-        return one != null && one.place.isRunning();
+        due.forEach((id, description) -> running.putIfAbsent(id, new Running(description, clock.instant())));
+        running.entrySet().removeIf(entry -> {
+            Bundle bundle = context.getBundle(entry.getValue().description.bundle.id);
+            // The runtime no longer lists the components of a bundle that stops, but that stop waits for their
+            // activations.
+            return bundle == null
+                    || (isCovered.test(entry.getValue())
+                            && !due.containsKey(entry.getKey())
+                            && bundle.getState() != Bundle.STOPPING);
+        });
+        return running.values().stream().filter(isCovered).toList();
     }
 
     private boolean isDue(ComponentDescriptionDTO description, ComponentConfigurationDTO one) {
-        // The state remains "failed" during another attempt.
-        boolean isSatisfied = one.state == ComponentConfigurationDTO.SATISFIED
-                || one.state == ComponentConfigurationDTO.FAILED_ACTIVATION;
-        return isSatisfied
-                && (description.immediate || description.factory != null || isRequested(description.bundle.id, one.id));
+        return one.state == ComponentConfigurationDTO.SATISFIED
+                && description.factory == null
+                && (description.immediate || isRequested(description.bundle.id, one.id));
     }
 
+    /** This asks the framework, because the runtime lists no service while a user requests it within its registration. */
     private boolean isRequested(long bundleId, long componentId) {
         Bundle bundle = context.getBundle(bundleId);
         try {
@@ -124,32 +127,26 @@ final class Activations {
         }
     }
 
-    private synchronized void locate(Map<Long, ComponentDescriptionDTO> due) {
-        List<CallSite> taken =
-                new ArrayList<>(known().stream().map(Running::place).toList());
-        if (running.keySet().containsAll(due.keySet())) {
-            return;
-        }
-        Map<Thread, StackTraceElement[]> stacks = Thread.getAllStackTraces();
-        due.forEach((id, description) -> {
-            if (!running.containsKey(id)) {
-                place(description, stacks, taken).ifPresent(place -> {
-                    taken.add(place);
-                    running.put(id, new Running(id, description, clock.instant(), place));
-                });
-            }
-        });
+    /** A component also stays satisfied while a mandatory service is being activated, and after that has failed. */
+    private boolean lacksService(ComponentDescriptionDTO description, ComponentConfigurationDTO one) {
+        List<String> mandatory = Stream.of(description.references)
+                .filter(reference -> reference.cardinality.startsWith("1"))
+                .map(reference -> reference.name)
+                .toList();
+        return Stream.of(one.satisfiedReferences)
+                .filter(reference -> mandatory.contains(reference.name) && reference.boundServices.length > 0)
+                .anyMatch(reference -> Stream.of(reference.boundServices)
+                        .filter(Objects::nonNull)
+                        .allMatch(this::isUnbuilt));
     }
 
-    private static Optional<CallSite> place(
-            ComponentDescriptionDTO description, Map<Thread, StackTraceElement[]> stacks, List<CallSite> taken) {
-        String activate = description.activate == null ? "activate" : description.activate;
-        return stacks.entrySet().stream()
-                .flatMap(stack -> Stream.of(stack.getValue())
-                        .filter(frame -> frame.getClassName().equals(description.implementationClass)
-                                && List.of("<init>", activate).contains(frame.getMethodName()))
-                        .map(frame -> new CallSite(stack.getKey(), frame)))
-                .filter(place -> taken.stream().noneMatch(place::isSameMethod))
-                .findFirst();
+    private boolean isUnbuilt(ServiceReferenceDTO service) {
+        Bundle bundle = context.getBundle(service.bundle);
+        Object id = service.properties.get(ComponentConstants.COMPONENT_ID);
+        return bundle != null
+                && runtime.getComponentDescriptionDTOs(bundle).stream()
+                        .flatMap(description -> runtime.getComponentConfigurationDTOs(description).stream())
+                        .anyMatch(one ->
+                                Long.valueOf(one.id).equals(id) && one.state != ComponentConfigurationDTO.ACTIVE);
     }
 }

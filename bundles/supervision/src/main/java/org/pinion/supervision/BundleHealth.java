@@ -23,12 +23,12 @@ import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.spi.start.internal.PendingStart;
 
-/** Judges the bundles of a deployment by their states, their components and the threads in their code. Any thread. */
+/** Judges the bundles of a deployment by their states, their components and their deadlines. Any thread. */
 record BundleHealth(BundleContext context, ServiceComponentRuntime runtime, HangDetector hangs) {
     /** The first hang or failed activation. */
     Optional<String> failure(List<Bundle> bundles) {
         return bundles.stream()
-                .flatMap(bundle -> hangs.hangOf(bundle.getBundleId()).or(() -> failedComponent(bundle)).stream())
+                .flatMap(bundle -> hangs.hangOf(bundle).or(() -> failedComponent(bundle)).stream())
                 .findFirst();
     }
 
@@ -71,7 +71,7 @@ record BundleHealth(BundleContext context, ServiceComponentRuntime runtime, Hang
     Optional<String> blockedStop(List<Bundle> bundles, boolean isOverdue) {
         return bundles.stream()
                 .flatMap(bundle -> (isOverdue && bundle.getState() == Bundle.STOPPING
-                                ? hangs.hangOf(bundle.getBundleId())
+                                ? hangs.hangOf(bundle)
                                 : hangs.lockingHangOf(bundle))
                         .stream())
                 .findFirst();

@@ -14,8 +14,8 @@
 package org.pinion.supervision;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -27,27 +27,19 @@ import org.osgi.framework.hooks.bundle.EventHook;
  * component runtime deactivates components in its own listener, which may come first. Thread-safe.
  */
 final class BundleTransitions implements EventHook {
-    private final Map<Bundle, Transition> running = new ConcurrentHashMap<>();
-
-    /** A start or a stop, whose thread holds the bundle's lock. */
-    record Transition(BundleEvent event, Thread thread) {
-        /** No event follows a stop in which the activator throws. */
-        private boolean hasEnded() {
-            int state = event.getType() == BundleEvent.STARTING ? Bundle.STARTING : Bundle.STOPPING;
-            return event.getBundle().getState() != state;
-        }
-    }
+    private final Map<Bundle, BundleEvent> running = new ConcurrentHashMap<>();
 
     @Override
     public void event(BundleEvent event, Collection<BundleContext> contexts) {
         if (event.getType() == BundleEvent.STARTING || event.getType() == BundleEvent.STOPPING) {
-            running.put(event.getBundle(), new Transition(event, Thread.currentThread()));
+            running.put(event.getBundle(), event);
         } else {
             running.remove(event.getBundle());
         }
     }
 
-    List<Transition> running() {
-        return running.values().stream().filter(one -> !one.hasEnded()).toList();
+    /** The event with which the unfinished start or stop of a bundle began. */
+    Optional<BundleEvent> running(Bundle bundle) {
+        return Optional.ofNullable(running.get(bundle));
     }
 }

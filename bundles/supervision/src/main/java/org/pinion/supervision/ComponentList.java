@@ -46,8 +46,8 @@ import org.pinion.spi.start.internal.PendingStart;
 import org.pinion.toolkit.internal.Deployments;
 
 /**
- * Lists the components from what the framework knows: the component runtime, the services, Config Admin, bundles that did
- * not start, and the stacks of threads. Each call looks anew; nothing runs in between.
+ * Lists the components from what the framework knows: the component runtime, the services, Config Admin, and bundles that
+ * did not start. Each call looks anew; nothing runs in between.
  */
 @Component(service = Components.class, immediate = true)
 public final class ComponentList implements Components {
@@ -62,7 +62,6 @@ public final class ComponentList implements Components {
     private final Sections sections;
     private final Executors executors;
     private final ComponentTimes times;
-    private final LeftThreads left = new LeftThreads();
     private final BrokenBundles broken;
     private final DeployFolder deployed;
     private final HangDetector hangs;
@@ -85,7 +84,6 @@ public final class ComponentList implements Components {
         this.deployed = deployed;
         this.hangs = hangs;
         context.addBundleListener(times);
-        context.addBundleListener(left);
         try {
             context.addServiceListener(times, "(" + ComponentConstants.COMPONENT_ID + "=*)");
         } catch (InvalidSyntaxException e) {
@@ -97,7 +95,6 @@ public final class ComponentList implements Components {
     @Deactivate
     public void close() {
         context.removeBundleListener(times);
-        context.removeBundleListener(left);
         context.removeServiceListener(times);
     }
 
@@ -126,7 +123,6 @@ public final class ComponentList implements Components {
         rows.addAll(failedFiles());
         rows.addAll(onStandby(described));
         rows.addAll(unprovided(described));
-        rows.addAll(leaking(Thread.getAllStackTraces()));
         rows.sort(ORDER);
         return List.copyOf(rows);
     }
@@ -203,7 +199,7 @@ public final class ComponentList implements Components {
         State state = one.best == null ? State.OFF : state(one.best);
         String reason = one.best == null ? ComponentReason.noSection(one.description) : ComponentReason.of(one.best);
         Long winner = winners.get(one.type);
-        Optional<String> hang = hangs.hangOf(bundle);
+        Optional<String> hang = Optional.ofNullable(context.getBundle(bundle)).flatMap(hangs::hangOf);
         if (running.isPresent()) {
             state = running.get().isLate(now) ? State.FAILED : State.WAITING;
             reason = running.get().reason(now);
@@ -303,22 +299,6 @@ public final class ComponentList implements Components {
                                         .map("; it belongs to the feature "::concat)
                                         .orElse("")));
             }
-        }
-        return rows;
-    }
-
-    private List<Row> leaking(Map<Thread, StackTraceElement[]> stacks) {
-        List<Row> rows = new ArrayList<>();
-        for (LeftThreads.Left one : left.find(stacks)) {
-            rows.add(new Row(
-                    ComponentTypes.UNKNOWN,
-                    one.bundle().getSymbolicName(),
-                    one.label(),
-                    one.bundle().getBundleId(),
-                    State.FAILED,
-                    times.ofBundle(one.bundle().getBundleId()),
-                    ComponentReason.shortened("it was stopped, but left threads running: "
-                            + String.join(", ", one.threads()) + "; they end with the peer")));
         }
         return rows;
     }

@@ -14,13 +14,19 @@
 package org.pinion.supervision;
 
 import java.io.IOException;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.ConfigurationListener;
 import org.osgi.service.cm.SynchronousConfigurationListener;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,14 +39,18 @@ final class ConfigDelivery implements ConfigurationListener {
     private static final String MARKER = "org.pinion.supervision.marker";
 
     private final ConfigurationAdmin admin;
+    private final InstantSource clock;
 
-    /** The first marker reveals the thread. */
-    private final AtomicBoolean hasChanged = new AtomicBoolean(true);
+    /** The PIDs that have changed since the last marker was sent. */
+    private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
-    private volatile @Nullable Thread thread;
-    private volatile @Nullable Object awaited;
+    private volatile @Nullable Delivery awaited;
 
-    ConfigDelivery(ConfigurationAdmin admin) {
+    /** The changes that precede a marker. */
+    record Delivery(long sentMillis, Set<String> pids) {}
+
+    ConfigDelivery(ConfigurationAdmin admin, InstantSource clock) {
+        this.clock = clock;
         this.admin = admin;
     }
 
@@ -48,31 +58,35 @@ final class ConfigDelivery implements ConfigurationListener {
     SynchronousConfigurationListener changes() {
         return event -> {
             if (!event.getPid().equals(MARKER)) {
-                hasChanged.set(true);
+                changed.add(event.getPid());
             }
         };
     }
 
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        thread = Thread.currentThread();
         if (event.getPid().equals(MARKER)) {
             awaited = null;
         }
     }
 
-    /** Config Admin's thread and an identity of the delivery, while one is unfinished. */
-    Map<Thread, Object> running() {
-        if (awaited == null && hasChanged.getAndSet(false)) {
+    /** The unfinished delivery, if it has settings of a plugin's components. A replacement is not blamed for its predecessor. */
+    Optional<Delivery> running(Bundle plugin, Collection<ComponentDescriptionDTO> components) {
+        Delivery delivery = awaited;
+        if (delivery == null && !changed.isEmpty()) {
             sendMarker();
         }
-        Thread delivering = thread;
-        Object delivery = awaited;
-        return delivering == null || delivery == null ? Map.of() : Map.of(delivering, delivery);
+        return Optional.ofNullable(delivery)
+                .filter(one -> plugin.getLastModified() <= one.sentMillis)
+                .filter(one -> components.stream()
+                        .flatMap(component -> Stream.of(component.configurationPid))
+                        .anyMatch(one.pids::contains));
     }
 
     private void sendMarker() {
-        awaited = new Object();
+        Set<String> pids = Set.copyOf(changed);
+        changed.removeAll(pids);
+        awaited = new Delivery(clock.millis(), pids);
         try {
             admin.getConfiguration(MARKER, "?").delete();
         } catch (IOException | IllegalStateException e) {

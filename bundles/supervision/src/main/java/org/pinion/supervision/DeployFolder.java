@@ -54,6 +54,7 @@ public final class DeployFolder implements Deployments, ProblemSource {
     /** Config Admin and the component runtime may begin an activation on their own threads just after a bundle has started. */
     private static final int CONFIRMATIONS = 3;
 
+    private static final int POLLS_PER_HANG_CHECK = 4;
     private static final int MAX_THREADS = 64;
 
     private final BundleContext context;
@@ -70,6 +71,7 @@ public final class DeployFolder implements Deployments, ProblemSource {
     private volatile Map<Deployment, Problem> problems = Map.of();
     private volatile Map<String, Problem> duplicates = Map.of();
     private @Nullable FileInstaller installer;
+    private int polls;
 
     /** Begins to watch. Nothing is installed before Karaf has booted. */
     @Activate
@@ -98,7 +100,7 @@ public final class DeployFolder implements Deployments, ProblemSource {
     private synchronized void track(Path folder) {
         for (String name : DroppedFiles.names(folder)) {
             if (installer == null) {
-                installer = new FileInstaller(context, features, hangs, workers);
+                installer = new FileInstaller(context, features, () -> hangs.check(bundles()), workers);
             }
             if (!files.containsKey(name)) {
                 files.put(name, new DeployedFile(dropped.folder().resolve(name), installer, supervisor.leftOut()));
@@ -108,7 +110,10 @@ public final class DeployFolder implements Deployments, ProblemSource {
 
     private void poll() {
         lane.schedule(POLL_INTERVAL, this::poll);
-        hangs.poll(bundles());
+        polls = (polls + 1) % POLLS_PER_HANG_CHECK;
+        if (polls == 0) {
+            hangs.check(bundles());
+        }
         if (!supervisor.isBooted() || context.getBundle(0).getState() != Bundle.ACTIVE) {
             return;
         }
@@ -216,7 +221,7 @@ public final class DeployFolder implements Deployments, ProblemSource {
     @Override
     public List<Deployment> list() {
         track(dropped.folder());
-        hangs.scan(bundles());
+        hangs.check(bundles());
         return states();
     }
 

@@ -53,7 +53,7 @@ final class DuplicatePlugins {
     private static boolean isPlugin(Bundle bundle) {
         return bundle.getState() != Bundle.UNINSTALLED
                 && bundle.getSymbolicName() != null
-                && (PluginClasses.importsPinion(bundle)
+                && (Plugins.usesPinion(bundle)
                         || bundle.getHeaders("").get(ComponentConstants.SERVICE_COMPONENT) != null);
     }
 }

@@ -56,15 +56,15 @@ final class FileInstaller {
 
     private final BundleContext context;
     private final FeatureProvisioner features;
-    private final HangDetector hangs;
+    private final Runnable hangCheck;
     private final Executor workers;
     private final Path copies;
     private final Path receipts;
 
-    FileInstaller(BundleContext context, FeatureProvisioner features, HangDetector hangs, Executor workers) {
+    FileInstaller(BundleContext context, FeatureProvisioner features, Runnable hangCheck, Executor workers) {
         this.context = context;
         this.features = features;
-        this.hangs = hangs;
+        this.hangCheck = hangCheck;
         this.workers = workers;
         copies = new DroppedFiles(context).copies();
         receipts = context.getDataFile("receipts").toPath();
@@ -157,11 +157,12 @@ final class FileInstaller {
         FrameworkWiring wiring = context.getBundle(0).adapt(FrameworkWiring.class);
         Set<Bundle> affected = new LinkedHashSet<>(old);
         Collection<Bundle> importers = wiring.getDependencyClosure(old);
-        boolean refreshes = importers.stream().allMatch(one -> old.contains(one) || !PluginClasses.isBuiltIn(one));
+        boolean refreshes = importers.stream().allMatch(one -> old.contains(one) || !Plugins.isBuiltIn(one));
         if (refreshes) {
             affected.addAll(importers);
         }
-        hangs.beforeUninstall(old);
+        // An activation that has only just begun must not block the stop either.
+        hangCheck.run();
         List<Bundle> order = new ArrayList<>(affected);
         Collections.reverse(order);
         for (Bundle bundle : order) {

@@ -15,17 +15,18 @@ package org.pinion.supervision;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.bundle.EventHook;
 import org.osgi.framework.hooks.service.EventListenerHook;
@@ -37,18 +38,16 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
-import org.pinion.common.RunningCalls;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
-import org.pinion.supervision.PluginClasses.Callee;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a deadline on each call that can enter a plugin: the start or stop of a bundle, the activation of a component, the delivery of
- * settings, and the tasks and requests of {@link RunningCalls}. The stack of a slow call's thread only says which plugin to name.
- * Without plugins nothing is timed. Thread-safe.
+ * Puts a deadline on the life cycle of each plugin: the start and the stop of its bundle, the activation of its components, and the
+ * delivery of their settings. A plugin is a deployed bundle, or any third-party bundle that imports a package of Pinion. Thread-safe.
  */
 @Component(
         service = {HangDetector.class, ProblemSource.class},
@@ -56,59 +55,42 @@ import org.slf4j.LoggerFactory;
 public final class HangDetector implements ProblemSource {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.supervision");
 
-    /** The system property that replaces both limits, in seconds. */
+    /** The system property that replaces the limit, in seconds. */
     private static final String LIMIT = "pinion.hang.timeout";
 
     /** The system property that tells the launcher which bundles hang. */
     private static final String HANGING = "pinion.hanging";
 
-    private static final Duration LIFECYCLE_LIMIT = Duration.ofSeconds(10);
-    private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
-
-    /** Reading a stack pauses the JVM, so a long task or request is checked for a plugin only so often within its limit. */
-    private static final int CHECKS_PER_LIMIT = 6;
-
-    private static final int POLLS_PER_ACTIVATION_SEARCH = 4;
+    private static final long DEFAULT_LIMIT_SECONDS = 10;
 
     private final BundleContext context;
     private final Supervisor supervisor;
     private final ServiceComponentRuntime runtime;
     private final Executors executors;
-    private final PluginClasses plugins;
     private final Activations activations;
     private final BundleTransitions transitions = new BundleTransitions();
     private final ConfigDelivery settings;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
-    private final Map<Thread, Deadline> deadlines = new ConcurrentHashMap<>();
+    private final Map<Bundle, Deadline> deadlines = new ConcurrentHashMap<>();
     private @Nullable ServiceRegistration<?> unbuiltServices;
-    private int polls;
 
     /**
-     * A running call.
+     * A call into a plugin that has not returned.
      *
      * @param identity stays equal until the call returns
-     * @param callee null unless the call is known to enter that plugin
+     * @param label what the call is, such as "its start"
      */
-    private record Call(
-            Object identity, boolean isLifecycle, @Nullable Callee callee) {
-        Duration limit() {
-            return Duration.ofSeconds(Long.getLong(LIMIT, (isLifecycle ? LIFECYCLE_LIMIT : CALL_LIMIT).toSeconds()));
+    private record Call(Object identity, String label) {
+        String reason(Bundle bundle) {
+            return "bundle " + bundle.getSymbolicName() + " does not return from " + label;
         }
     }
 
-    /**
-     * The time that a call has spent in one plugin. It keeps that bundle, because a replacement has the same class names.
-     *
-     * @param callee null while the call is not known to be in a plugin
-     * @param problem null until the deadline has passed
-     */
+    /** @param problem null until the deadline has passed */
     private record Deadline(
-            Call call,
-            long beginNanos,
-            @Nullable Callee callee,
-            @Nullable Problem problem) {}
+            Call call, long beginNanos, @Nullable Problem problem) {}
 
-    /** Checks the deadlines only when it is polled. */
+    /** Checks the deadlines only when it is asked to. */
     @Activate
     public HangDetector(
             BundleContext context,
@@ -120,9 +102,8 @@ public final class HangDetector implements ProblemSource {
         this.runtime = runtime;
         this.supervisor = supervisor;
         this.executors = executors;
-        plugins = new PluginClasses(context);
         activations = new Activations(context, runtime, executors.clock());
-        settings = new ConfigDelivery(admin);
+        settings = new ConfigDelivery(admin, executors.clock());
         registrations.add(context.registerService(EventHook.class, transitions, null));
         registrations.add(context.registerService(ConfigurationListener.class, settings, null));
         registrations.add(context.registerService(SynchronousConfigurationListener.class, settings.changes(), null));
@@ -137,149 +118,92 @@ public final class HangDetector implements ProblemSource {
         return activations;
     }
 
-    /** Checks the deadlines. */
-    synchronized void poll(List<Bundle> deployed) {
-        polls = (polls + 1) % POLLS_PER_ACTIVATION_SEARCH;
-        if (polls == 0) {
-            findPlugins(deployed);
-        }
-        check(false);
-    }
-
-    /** Finds the calls of the plugins' life cycle that have begun since the last poll. */
-    synchronized void scan(List<Bundle> deployed) {
-        findPlugins(deployed);
-        check(false);
-    }
-
-    /** Attributes every running call now, because later it would be blamed on a replacement with the same class names. */
-    synchronized void beforeUninstall(List<Bundle> deployed) {
-        findPlugins(deployed);
-        check(true);
-    }
-
-    private void findPlugins(List<Bundle> deployed) {
-        plugins.update(deployed);
-        if (!plugins.bundles().isEmpty()) {
-            activations.find(
-                    runtime.getComponentDescriptionDTOs(plugins.bundles().toArray(Bundle[]::new)));
-        }
-    }
-
-    private void check(boolean attributesAll) {
-        if (plugins.bundles().isEmpty() && deadlines.isEmpty()) {
-            return;
-        }
-        Map<Thread, Call> calls = runningCalls();
-        deadlines.keySet().retainAll(calls.keySet());
-        calls.forEach((thread, call) -> deadlines.put(thread, advance(thread, call, attributesAll)));
-        if (plugins.bundles().isEmpty()) {
-            deadlines.values().removeIf(one -> one.callee == null);
-        }
-        hideUnbuiltServices(calls.values().stream().anyMatch(call -> call.callee != null));
-        System.setProperty(
-                HANGING,
-                hanging().map(one -> one.bundle().getSymbolicName()).distinct().collect(Collectors.joining(", ")));
-    }
-
-    /** Of a thread's nested calls, the most specific one counts. */
-    private Map<Thread, Call> runningCalls() {
-        Map<Thread, Call> calls = new HashMap<>();
-        RunningCalls.snapshot().forEach((thread, number) -> calls.put(thread, new Call(number, false, null)));
-        settings.running().forEach((thread, delivery) -> calls.put(thread, new Call(delivery, true, null)));
-        transitions.running().forEach(one -> calls.put(one.thread(), new Call(one, true, null)));
-        for (Activations.Running one : activations.known()) {
-            Thread thread = one.place().thread();
-            Deadline known = deadlines.get(thread);
-            Bundle bundle = context.getBundle(one.description().bundle.id);
-            if (known != null && known.call.identity.equals(one)) {
-                calls.put(thread, known.call);
-            } else if (bundle != null && plugins.bundles().contains(bundle)) {
-                calls.put(thread, new Call(one, true, new Callee(bundle, one.place())));
+    /** Finds the calls that have begun or returned since the last check, and reports those that are overdue. */
+    synchronized void check(List<Bundle> deployed) {
+        Map<Bundle, Call> calls = new HashMap<>();
+        for (Bundle bundle : context.getBundles()) {
+            if (bundle.getState() > Bundle.RESOLVED && (deployed.contains(bundle) || Plugins.usesPinion(bundle))) {
+                runningCall(bundle).ifPresent(call -> calls.put(bundle, call));
             }
         }
-        return calls;
+        deadlines.keySet().retainAll(calls.keySet());
+        calls.forEach((bundle, call) -> deadlines.put(bundle, advance(bundle, call)));
+        hideUnbuiltServices(calls.values().stream().anyMatch(call -> call.identity instanceof Activations.Running));
+        System.setProperty(HANGING, hanging().map(Bundle::getSymbolicName).collect(Collectors.joining(", ")));
     }
 
-    private Deadline advance(Thread thread, Call call, boolean attributesAll) {
-        long now = executors.nanoTime();
-        Deadline known = deadlines.get(thread);
-        if (known == null || !known.call.identity.equals(call.identity)) {
-            known = new Deadline(call, now, call.callee, null);
-        }
-        long elapsedNanos = now - known.beginNanos;
-        Callee callee = known.callee;
-        if (callee != null && callee.site().isRunning()) {
-            return known.problem == null && elapsedNanos >= call.limit().toNanos() ? overdue(known, callee) : known;
-        }
-        boolean attributes = attributesAll
-                || call.isLifecycle
-                || callee != null
-                || elapsedNanos >= call.limit().toNanos() / CHECKS_PER_LIMIT;
-        return attributes
-                ? new Deadline(
-                        call, now, plugins.calleeOf(thread, call.isLifecycle).orElse(null), null)
-                : known;
+    /** An activation comes first, because a stop and a change of settings may only be waiting for it. */
+    private Optional<Call> runningCall(Bundle plugin) {
+        Collection<ComponentDescriptionDTO> components = runtime.getComponentDescriptionDTOs(plugin);
+        return activations.find(plugin, components).stream()
+                .findFirst()
+                .map(one -> new Call(one, "the activation of " + one.description().name))
+                .or(() -> transitions
+                        .running(plugin)
+                        .map(event ->
+                                new Call(event, event.getType() == BundleEvent.STARTING ? "its start" : "its stop")))
+                .or(() -> settings.running(plugin, components)
+                        .map(delivery -> new Call(delivery, "a change of its settings")));
     }
 
-    private Deadline overdue(Deadline deadline, Callee callee) {
-        String text = callee.reason() + " within " + deadline.call.limit().toSeconds()
+    private Deadline advance(Bundle plugin, Call call) {
+        Deadline known = deadlines.get(plugin);
+        if (known == null || !known.call.equals(call)) {
+            return new Deadline(call, executors.nanoTime(), null);
+        }
+        Duration limit = Duration.ofSeconds(Long.getLong(LIMIT, DEFAULT_LIMIT_SECONDS));
+        if (known.problem != null || executors.nanoTime() - known.beginNanos < limit.toNanos()) {
+            return known;
+        }
+        String text = call.reason(plugin) + " within " + limit.toSeconds()
                 + " s; replace or remove the plugin, and restart the peer to free the thread";
         LOG.warn("{}", text);
-        supervisor.leftOut().suspect(callee.bundle().getSymbolicName(), callee.reason());
+        supervisor.leftOut().suspect(plugin.getSymbolicName(), call.reason(plugin));
         Problem problem = new Problem("plugin-hangs", text, executors.clock().instant());
-        return new Deadline(deadline.call, deadline.beginNanos, callee, problem);
+        return new Deadline(call, known.beginNanos, problem);
     }
 
     /** The hook slows every service event down, so it exists only during the activation of a plugin. */
     private void hideUnbuiltServices(boolean isNeeded) {
         if (isNeeded && unbuiltServices == null) {
-            unbuiltServices = context.registerService(EventListenerHook.class, new UnbuiltServices(activations), null);
+            unbuiltServices =
+                    context.registerService(EventListenerHook.class, new UnbuiltServices(context, activations), null);
         } else if (!isNeeded && unbuiltServices != null) {
             unbuiltServices.unregister();
             unbuiltServices = null;
         }
     }
 
-    private Stream<Callee> hanging() {
-        return deadlines.values().stream()
-                .filter(one -> one.problem != null)
-                .flatMap(one -> Stream.ofNullable(one.callee));
+    private Stream<Bundle> hanging() {
+        return deadlines.keySet().stream()
+                .filter(plugin -> hangOf(plugin).isPresent())
+                .sorted();
     }
 
-    /** Where a bundle hangs. */
-    Optional<String> hangOf(long bundleId) {
-        return hanging()
-                .filter(one -> one.bundle().getBundleId() == bundleId)
-                .map(Callee::reason)
-                .findFirst();
+    private Optional<Deadline> deadline(Bundle bundle) {
+        return Optional.ofNullable(deadlines.get(bundle));
     }
 
-    /** Where the start or stop of a bundle hangs, so that it cannot be uninstalled. */
+    /** The call in which a bundle hangs. */
+    Optional<String> hangOf(Bundle bundle) {
+        return deadline(bundle).filter(one -> one.problem != null).map(one -> one.call.reason(bundle));
+    }
+
+    /** The same if it is the start or stop of the bundle, so that this cannot be uninstalled. */
     Optional<String> lockingHangOf(Bundle bundle) {
-        return transitions.running().stream()
-                .filter(transition -> transition.event().getBundle().equals(bundle))
-                .flatMap(transition ->
-                        hanging().filter(one -> one.site().thread().equals(transition.thread())))
-                .map(Callee::reason)
-                .findFirst();
+        return deadline(bundle)
+                .filter(one -> one.call.identity instanceof BundleEvent)
+                .flatMap(one -> hangOf(bundle));
     }
 
     boolean isInLifecycle(Bundle bundle) {
-        return deadlines.values().stream()
-                .anyMatch(one -> one.call.isLifecycle
-                        && one.callee != null
-                        && one.callee.bundle().equals(bundle));
+        return deadlines.containsKey(bundle);
     }
 
     @Override
     public List<Problem> problems() {
-        Map<Bundle, Problem> first = new TreeMap<>();
-        for (Deadline one : deadlines.values()) {
-            if (one.callee != null && one.problem != null) {
-                first.putIfAbsent(one.callee.bundle(), one.problem);
-            }
-        }
-        return List.copyOf(first.values());
+        return hanging()
+                .flatMap(plugin -> deadline(plugin).map(Deadline::problem).stream())
+                .toList();
     }
 }

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Map;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceEvent;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.hooks.service.EventListenerHook;
 import org.osgi.framework.hooks.service.ListenerHook.ListenerInfo;
 
@@ -24,12 +25,15 @@ import org.osgi.framework.hooks.service.ListenerHook.ListenerInfo;
  * Lets a bundle stop while the activation of one of its components hangs. To unbind that component's service, its users would first ask
  * for it, and wait for the activation for ever. None of them has got the service, so they are not told that it goes. Any thread.
  */
-record UnbuiltServices(Activations activations) implements EventListenerHook {
+record UnbuiltServices(BundleContext context, Activations activations) implements EventListenerHook {
     @Override
     public void event(ServiceEvent event, Map<BundleContext, Collection<ListenerInfo>> listeners) {
+        ServiceReference<?> service = event.getServiceReference();
+        // The activation may have returned since it was last seen. If not, the component runtime gives up after 5 s.
         if (event.getType() == ServiceEvent.UNREGISTERING
-                && ComponentTimes.component(event.getServiceReference()) instanceof Long id
-                && activations.isRunning(id)) {
+                && ComponentTimes.component(service) instanceof Long id
+                && activations.wasRunning(id)
+                && context.getService(service) == null) {
             listeners.clear();
         }
     }

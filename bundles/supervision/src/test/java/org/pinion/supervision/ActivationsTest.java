@@ -15,90 +15,135 @@ package org.pinion.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.dto.BundleDTO;
+import org.osgi.framework.dto.ServiceReferenceDTO;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.osgi.service.component.runtime.dto.ReferenceDTO;
+import org.osgi.service.component.runtime.dto.SatisfiedReferenceDTO;
 
-/** A real thread waits in the constructor of an immediate component. */
+/** A component runtime with two components: an immediate one, which needs the service of a delayed one. */
 class ActivationsTest {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:01:00Z");
 
-    private final ComponentDescriptionDTO description = new ComponentDescriptionDTO();
-    private final ComponentConfigurationDTO configuration = new ComponentConfigurationDTO();
-    private final CountDownLatch entered = new CountDownLatch(1);
-    private final Semaphore gate = new Semaphore(0);
-    private final Thread thread = new Thread(() -> new Disk(entered, gate), "starter");
+    private final Map<String, ComponentConfigurationDTO> components = new TreeMap<>();
+    private final ComponentConfigurationDTO disk = component("disk", 1, ComponentConfigurationDTO.ACTIVE);
+    private final ComponentConfigurationDTO user = component("user", 2, ComponentConfigurationDTO.SATISFIED);
+    private int bundleState = Bundle.ACTIVE;
+    private Instant now = BEGIN;
+    private Bundle[] diskUsers;
+    private final ServiceReference<?> diskService = proxy(
+            ServiceReference.class,
+            (self, method, arguments) -> method.getName().equals("getUsingBundles") ? diskUsers : (Object) disk.id);
+    private final Bundle bundle = proxy(
+            Bundle.class,
+            (self, method, arguments) ->
+                    method.getName().equals("getState") ? bundleState : new ServiceReference<?>[] {diskService});
     private final Activations activations = new Activations(
-            new FakeFramework().context(),
-            (ServiceComponentRuntime) Proxy.newProxyInstance(
-                    getClass().getClassLoader(),
-                    new Class<?>[] {ServiceComponentRuntime.class},
-                    (self, method, arguments) -> List.of(
-                            method.getName().equals("getComponentDescriptionDTOs") ? description : configuration)),
-            () -> BEGIN);
+            proxy(BundleContext.class, (self, method, arguments) -> bundle),
+            proxy(
+                    ServiceComponentRuntime.class,
+                    (self, method, arguments) -> arguments[0] instanceof ComponentDescriptionDTO description
+                            ? List.of(components.get(description.name))
+                            : components.values().stream()
+                                    .map(one -> one.description)
+                                    .toList()),
+            () -> now);
 
-    private static final class Disk {
-        Disk(CountDownLatch entered, Semaphore gate) {
-            entered.countDown();
-            gate.acquireUninterruptibly();
-        }
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    private ComponentConfigurationDTO component(String name, long id, int state) {
+        ComponentConfigurationDTO one = new ComponentConfigurationDTO();
+        one.id = id;
+        one.state = state;
+        one.satisfiedReferences = new SatisfiedReferenceDTO[0];
+        one.description = new ComponentDescriptionDTO();
+        one.description.name = name;
+        one.description.bundle = new BundleDTO();
+        one.description.references = new ReferenceDTO[0];
+        one.service = new ServiceReferenceDTO();
+        one.service.properties = Map.of("component.id", id);
+        components.put(name, one);
+        return one;
     }
 
     @BeforeEach
-    void enterTheConstructor() throws InterruptedException {
-        description.implementationClass = Disk.class.getName();
-        description.immediate = true;
-        description.bundle = new BundleDTO();
-        configuration.id = 1;
-        configuration.state = ComponentConfigurationDTO.SATISFIED;
-        thread.start();
-        assertThat(entered.await(30, TimeUnit.SECONDS)).isTrue();
+    void letTheUserNeedTheDisk() {
+        ReferenceDTO reference = new ReferenceDTO();
+        reference.name = "disk";
+        reference.cardinality = "1..1";
+        SatisfiedReferenceDTO bound = new SatisfiedReferenceDTO();
+        bound.name = "disk";
+        bound.boundServices = new ServiceReferenceDTO[] {disk.service};
+        user.description.immediate = true;
+        user.description.references = new ReferenceDTO[] {reference};
+        user.satisfiedReferences = new SatisfiedReferenceDTO[] {bound};
     }
 
-    @AfterEach
-    void leaveTheConstructor() throws InterruptedException {
-        gate.release();
-        thread.join();
+    private List<String> names() {
+        return activations.find().stream().map(one -> one.description().name).toList();
     }
 
     @Test
-    void anActivationIsNamedWithItsThreadAndLineUntilItReturns() throws InterruptedException {
-        Instant now = BEGIN.plus(Duration.ofSeconds(9));
+    void anActivationCountsFromWhenItWasFirstSeenUntilItReturns() {
+        assertThat(names()).containsExactly("user");
+        now = BEGIN.plusSeconds(9);
         assertThat(activations.find()).singleElement().satisfies(running -> {
             assertThat(running.isLate(now)).isTrue();
-            assertThat(running.reason(now))
-                    .startsWith("its activation has not returned for 9 s: thread starter is in ")
-                    .contains("$Disk.<init>(ActivationsTest.java:");
+            assertThat(running.reason(now)).isEqualTo("its activation has not returned for 9 s");
         });
-        assertThat(activations.isRunning(1)).isTrue();
+        assertThat(activations.wasRunning(2)).isTrue();
 
-        leaveTheConstructor();
-        assertThat(activations.isRunning(1)).isFalse();
-        assertThat(activations.find()).isEmpty();
+        user.state = ComponentConfigurationDTO.ACTIVE;
+        assertThat(names()).isEmpty();
+        assertThat(activations.wasRunning(2)).isFalse();
     }
 
     @Test
-    void anotherInstanceOfAnActiveComponentIsNoActivation() {
-        configuration.state = ComponentConfigurationDTO.ACTIVE;
-        assertThat(activations.find()).isEmpty();
+    void aDelayedComponentIsActivatedOnlyOnceItIsRequestedAndItsUserIsNotBlamed() {
+        disk.state = ComponentConfigurationDTO.SATISFIED;
+        assertThat(names()).isEmpty();
+
+        diskUsers = new Bundle[] {bundle};
+        assertThat(names()).containsExactly("disk");
     }
 
     @Test
-    void aReplacementIsNotBlamedForTheThreadOfItsPredecessor() {
-        assertThat(activations.find()).hasSize(1);
-        configuration.id = 2;
-        assertThat(activations.find()).isEmpty();
-        assertThat(activations.known()).hasSize(1);
+    void aComponentWhoseServiceHasFailedIsNotBeingActivated() {
+        disk.state = ComponentConfigurationDTO.FAILED_ACTIVATION;
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void aReplacementIsNotBlamedForTheTimeOfItsPredecessor() {
+        assertThat(names()).hasSize(1);
+        now = BEGIN.plusSeconds(9);
+        user.id = 3;
+        assertThat(activations.find()).singleElement().matches(one -> !one.isLate(now));
+    }
+
+    @Test
+    void anActivationOutlastsItsComponentWhileTheBundleStops() {
+        assertThat(names()).hasSize(1);
+        components.clear();
+        bundleState = Bundle.STOPPING;
+        assertThat(names()).containsExactly("user");
+
+        bundleState = Bundle.RESOLVED;
+        assertThat(names()).isEmpty();
     }
 }

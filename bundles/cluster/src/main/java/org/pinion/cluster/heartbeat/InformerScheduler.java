@@ -134,10 +134,7 @@ final class InformerScheduler implements InformerTrigger {
                 workers.call("too many concurrent measurements", () -> PluginCalls.call(informer::measure));
         Cancellable slow = lane.schedule(SLOW, () -> {
             failed(informer, "no response within " + SLOW.toSeconds() + " s");
-            // The supervision reports a call that blocks its thread.
-            if (returned.isDone()) {
-                sources.overdue(informer, SLOW, executors.clock().instant());
-            }
+            sources.overdue(informer, SLOW, executors.clock().instant());
         });
         returned.thenCompose(answer -> answer)
                 .whenComplete((all, failure) -> lane.execute(() -> {

@@ -84,24 +84,6 @@ class FailingBundlesTest {
         assertStillWorks();
     }
 
-    @Test
-    void threadsThatABundleLeavesBehindAreListedUntilTheyEnd() throws Exception {
-        Path hold = Files.createFile(folder.resolve("hold-leaker"));
-        Path jar = new BadBundle(folder, "leaker")
-                .ranking(100)
-                .activating("Thread leak = new Thread(() -> { " + waitWhileItExists(hold)
-                        + " }, \"left-behind\"); leak.setDaemon(true); leak.start();")
-                .dropInto(peer.peer().folder());
-        peer.awaitState("allocator", "leaker", "active");
-        Files.delete(jar);
-        JsonNode row = peer.awaitState("bundle", "leaker", "failed");
-        assertThat(row.path("reason").asText()).startsWith("it was stopped, but left threads running: left-behind");
-        assertStillWorks();
-
-        Files.delete(hold);
-        peer.awaitGone("bundle", "leaker");
-    }
-
     /** Java source that blocks until the file is deleted. */
     private static String waitWhileItExists(Path file) {
         return "while (new java.io.File(\"" + file + "\").exists()) {"
@@ -116,10 +98,8 @@ class FailingBundlesTest {
                 .activating(waitWhileItExists(hold))
                 .dropInto(peer.peer().folder());
         JsonNode row = peer.awaitState("allocator", "sleeper", "failed");
-        assertThat(row.path("reason").asText())
-                .startsWith("its activation has not returned for ")
-                .contains("sleeper.Odd.<init>(Odd.java:");
-        assertThat(peer.shell("cluster:components")).contains("sleeper.Odd.<init>");
+        assertThat(row.path("reason").asText()).startsWith("its activation has not returned for ");
+        assertThat(peer.shell("cluster:components")).containsPattern("sleeper.*its activation has not returned");
         assertStillWorks();
         new Swapping(peer, "pintracker", "stateless", "PinTracker is not available").stopAndStart();
         assertStillWorks();

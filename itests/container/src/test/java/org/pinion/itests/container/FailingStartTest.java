@@ -59,7 +59,8 @@ class FailingStartTest {
             // On a busy machine, other components need several seconds too.
             peer.with("PINION_JAVA_OPTS", "-Dpinion.activation.timeout=20").startWithoutWaiting();
             assertThat(peer.awaitEnd()).isEqualTo(1);
-            assertThat(peer.log()).contains("its activation has not returned for", "sleeper.Odd.<init>");
+            assertThat(peer.log())
+                    .contains("error creating allocator.sleeper component: its activation has not returned for");
         }
     }
 

@@ -39,22 +39,21 @@ record HangingPlugins(PluginHost host, Path folder) {
 
     void areNamedAndHoldUpNeitherOtherDeploymentsNorTheStop() throws IOException {
         TestPeer peer = host.peer();
+        hangInACallAndADeactivation();
         hangInAnActivator();
         hangInARequest();
-        hangInACallAndADeactivation();
         hangInAFeatureFromTheShell();
         aKarWhoseConstructorHangsIsReplaced();
         hangInAChangeOfSettings();
 
-        host.awaitProblem("bundle parker does not return from parker.Plugin.start");
-        host.awaitProblem("bundle staller does not return from staller.Plugin.respond");
-        host.awaitProblem("bundle caller does not return from caller.Plugin.measure");
-        host.awaitProblem("bundle clinger does not return from clinger.Plugin.deactivate");
-        host.awaitProblem("bundle tuner does not return from tuner.Plugin.modify");
-        assertThat(new SwapPeer(peer, folder).component("informer", "caller").toString())
+        host.awaitProblem("bundle parker does not return from its start");
+        host.awaitProblem("bundle caller has not completed a measurement");
+        host.awaitProblem("bundle clinger does not return from its stop");
+        host.awaitProblem("bundle tuner does not return from a change of its settings");
+        assertThat(new SwapPeer(peer, folder).component("informer", "tuner").toString())
                 .contains("failed");
         assertThat(host.deployments())
-                .contains("caller.jar, state=FAILED", "clinger.kar, state=FAILED", "sleeper.kar, state=ACTIVE");
+                .contains("tuner.jar, state=FAILED", "clinger.kar, state=FAILED", "sleeper.kar, state=ACTIVE");
 
         assertThat(peer.stop()).isZero();
         assertThat(peer.log()).containsPattern("stopped without waiting for .*clinger");
@@ -84,23 +83,26 @@ record HangingPlugins(PluginHost host, Path folder) {
                 public void stop(org.osgi.framework.BundleContext context) {}
                 """.formatted(TestPlugin.HANG), "org.osgi.framework.BundleActivator");
         assertThat(host.deploy(TestPlugin.withHeader(jar, "Bundle-Activator", "parker.Plugin")))
-                .contains("FAILED", "parker.Plugin.start");
+                .contains("FAILED", "parker does not return from its start");
     }
 
     private void hangInARequest() throws IOException {
-        Path jar = bundle("staller", """
+        Path jar = bundle(
+                "staller",
+                """
                 public java.util.List<org.pinion.spi.endpoint.Endpoint> endpoints() {
                     return java.util.List.of(org.pinion.spi.endpoint.Endpoint.get("Stall", "/stall", "Never responds")
                             .json(this::respond));
                 }
-                private String respond(org.pinion.spi.endpoint.EndpointCall call) { %s return ""; }
-                """.formatted(TestPlugin.HANG), "org.pinion.spi.endpoint.EndpointProvider");
+                private String respond(org.pinion.spi.endpoint.EndpointCall call) { new java.io.File("%s").mkdir(); %s return ""; }
+                """.formatted(folder.resolve("stalled"), TestPlugin.HANG),
+                "org.pinion.spi.endpoint.EndpointProvider");
         assertThat(host.deploy(jar)).contains("ACTIVE");
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), host.peer().apiPort())) {
             socket.getOutputStream()
                     .write("GET /stall HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            host.awaitProblem("bundle staller does not return");
+            host.await(() -> String.valueOf(Files.exists(folder.resolve("stalled"))), "true");
         }
     }
 
@@ -128,7 +130,7 @@ record HangingPlugins(PluginHost host, Path folder) {
 
     private void aKarWhoseConstructorHangsIsReplaced() throws IOException {
         assertThat(host.deploy(kar("sleeper", plugin -> plugin.activating(TestPlugin.HANG))))
-                .contains("FAILED", "sleeper.Plugin.<init>");
+                .contains("FAILED", "the activation of org.pinion.informer.sleeper");
         assertThat(host.deploy(kar("sleeper", plugin -> plugin))).contains("ACTIVE");
         new SwapPeer(host.peer(), folder).awaitState("informer", "sleeper", "active");
     }

@@ -47,8 +47,8 @@ final class StopWatchdog {
     /** Within the 60 s of the Kubernetes manifests and the 90 s of the systemd units. */
     private static final int DEFAULT_LIMIT_SECONDS = 50;
 
-    /** The component runtime waits 5 s for an activation before it lets a bundle stop. */
-    private static final Duration PLUGINS_LIMIT = Duration.ofSeconds(6);
+    /** The component runtime twice waits 5 s for an activation before a bundle has stopped. */
+    private static final Duration PLUGINS_LIMIT = Duration.ofSeconds(11);
 
     private static final Duration BUNDLE_LIMIT = Duration.ofSeconds(2);
     private static final Duration ORDERLY_LIMIT = Duration.ofSeconds(8);

@@ -16,7 +16,6 @@ package org.pinion.consensus.common;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.pinion.common.RunningCalls;
 import org.pinion.spi.consensus.PinsetListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +49,12 @@ public final class ChangeFeed {
     /** Everything written so far is on disk, {@code changes} too: tells what waited, then those. */
     public void synced(List<PinChange> changes) {
         if (unsynced.isEmpty()) {
-            RunningCalls.run(() -> tell(changes));
+            tell(changes);
         } else {
             List<PinChange> all = new ArrayList<>(unsynced);
             all.addAll(changes);
             unsynced.clear();
-            RunningCalls.run(() -> tell(all));
+            tell(all);
         }
     }
 

@@ -16,7 +16,6 @@ package org.pinion.consensus.common;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import org.pinion.common.RunningCalls;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
@@ -45,10 +44,6 @@ public final class RecordFeed {
     /** Reports changes that are readable. A listener that throws does not affect the others. */
     public void changed(List<RecordChange> changes) {
         count.add(changes.size());
-        RunningCalls.run(() -> notifyOf(changes));
-    }
-
-    private void notifyOf(List<RecordChange> changes) {
         for (RecordListener listener : listeners.get()) {
             for (RecordChange change : changes) {
                 try {

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.requestlog.RequestLogger;
 import org.pinion.api.server.transport.FirstRequestDeadline;
 import org.pinion.api.server.transport.SocketConnector;
-import org.pinion.common.RunningCalls;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.http.internal.HeaderValue.Percent;
@@ -129,7 +128,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
             ApiHandler.Target target =
                     new ApiHandler.Target(path, new RouteTable.Match(start, match.variables(), false));
             completion.selector = Thread.currentThread();
-            RunningCalls.run(() -> api.handle(request, response, completion, target));
+            api.handle(request, response, completion, target);
         } else {
             ApiHandler.Target target = new ApiHandler.Target(path, match);
             dispatch(response, completion, () -> api.handle(request, response, completion, target));
@@ -139,7 +138,7 @@ public final class RequestDispatcher extends Handler.Abstract.NonBlocking implem
     private void dispatch(Response response, Completion completion, Runnable handling) {
         boolean queued = workers.offer(() -> {
             try {
-                RunningCalls.run(handling);
+                handling.run();
             } catch (RuntimeException | Error e) {
                 completion.failed(e);
             }
