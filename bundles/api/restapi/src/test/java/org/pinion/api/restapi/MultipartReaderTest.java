@@ -135,6 +135,16 @@ class MultipartReaderTest {
     }
 
     @Test
+    void givesBackContentThatBeginsLikeABoundaryWhereverAReadEnds() throws IOException {
+        byte[] body = "--b o;u\r\n\r\n---\nkey: value\n--b o;u\n\r\n--b o;u--".getBytes(StandardCharsets.UTF_8);
+        for (int atOnce = 1; atOnce < body.length; atOnce++) {
+            MultipartReader reader = new MultipartReader(trickle(body, atOnce), TYPE);
+            assertThat(reader.next()).isTrue();
+            assertThat(reader.content()).hasContent("---\nkey: value\n--b o;u\n");
+        }
+    }
+
+    @Test
     void refusesBodiesThatEndEarly() {
         for (String body : List.of(
                 "--b o;u\r\nContent-Type: a",
