@@ -370,7 +370,7 @@
     <bundle start-level="85">mvn:org.pinion/org.pinion.invitations/${project.version}</bundle>
   </feature>
   <feature name="pinion-access-users" description="Users and their tokens" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-remote, pinion-claims, pinion-maintenance-sizes</details>
+    <details>Also uses, if installed: pinion-access-remote, pinion-api-restapi, pinion-claims, pinion-maintenance-sizes</details>
     <feature>pinion-cluster</feature>
     <feature>pinion-jackson</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.access.users/${project.version}</bundle>

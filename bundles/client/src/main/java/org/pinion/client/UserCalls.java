@@ -46,7 +46,7 @@ public final class UserCalls {
                 .one(CommandResult.class);
     }
 
-    /** Adds the user if necessary, and creates a token for the peer's URL of remote access. Fails with 409 while remote access is closed. */
+    /** Adds the user if necessary, and creates a token for the peer's URL of remote access. Fails with 409 if no listener serves other machines over TLS. */
     public UserInvitation invite(String name, Role role) {
         return calls.request("POST", "/users/{name}/invitation", name)
                 .with("role", role.text())
@@ -54,8 +54,7 @@ public final class UserCalls {
     }
 
     /**
-     * As {@link #invite(String, Role)}, for one of the peer's addresses. While remote access is closed, it opens the peer's listener with a
-     * self-signed certificate. Fails with 409 if that port is taken, or if open remote access does not serve the address.
+     * As {@link #invite(String, Role)}, for one of the peer's addresses. Fails with 409 if the peer is not served at that address.
      *
      * @param address the peer's {@code HOST} or {@code HOST:PORT}, as the user reaches it
      */

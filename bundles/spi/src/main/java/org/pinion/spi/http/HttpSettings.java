@@ -87,21 +87,10 @@ public record HttpSettings(
      */
     public record Tls(Path certificate, Path key) {
         private static final Path ACME_FILE = Path.of("pinion", "acme", "certificate.pem");
-        private static final Path SELF_SIGNED_FILE = Path.of("pinion", "self-signed.pem");
 
         /** The file in which the peer with that folder keeps the certificate and key that it gets by ACME. */
         public static Tls acme(Path peerFolder) {
             return new Tls(peerFolder.resolve(ACME_FILE), peerFolder.resolve(ACME_FILE));
-        }
-
-        /** The file in which the peer with that folder keeps its self-signed certificate and key. */
-        public static Tls selfSigned(Path peerFolder) {
-            return new Tls(peerFolder.resolve(SELF_SIGNED_FILE), peerFolder.resolve(SELF_SIGNED_FILE));
-        }
-
-        /** Whether this is the self-signed certificate, which the server creates when it first needs it. */
-        public boolean isSelfSigned() {
-            return certificate.endsWith(SELF_SIGNED_FILE) && key.equals(certificate);
         }
 
         /** Whether this is the certificate from ACME, which does not exist until it has been issued. */

@@ -154,7 +154,6 @@ class SecretsInLogsTest {
         succeed("POST", "/users/ada", "");
         keep(ctl("tokens", "create", "--user", "ada", "--role", "own", "--name", "laptop"));
         keep(shell("cluster:tokens-create --user ada --role own --name phone"));
-        keep(ctl("users", "invite", "ada", "--role", "own", "--address", "127.0.0.1:" + TestPeer.freePort()));
         succeed("DELETE", "/tokens/laptop", "");
         succeed("DELETE", "/users/ada", "");
         ctl("disks", "add", Files.createDirectory(peer.folder().resolve("disk")).toString());
@@ -207,6 +206,7 @@ class SecretsInLogsTest {
         keep(JSON.readTree(succeed("POST", "/remote?user=eve&address=127.0.0.1" + ports, ""))
                 .path("token")
                 .asText());
+        keep(ctl("users", "invite", "fay", "--role", "own"));
         succeed("POST", "/remote/address?host=localhost", "");
         succeed("DELETE", "/remote", "");
     }

@@ -163,16 +163,16 @@ class TeamClientsTest {
 
     @Test
     void anInvitedUserSignsInOverTlsWithOneCommand() throws Exception {
-        String invite = "cluster:users-invite dora --role manage --address 127.0.0.1:";
-        assertThat(team.peer()
-                        .service("shell", "-c", invite + team.servicePort())
-                        .exitCode())
-                .as("a port in use")
-                .isNotZero();
+        String invite = "cluster:users-invite dora --role manage";
+        Program.Result closed = team.peer().service("shell", "-c", invite);
+        assertThat(closed.exitCode()).isNotZero();
+        assertThat(closed.err()).contains("remote open");
         assertThat(team.shell("cluster:users-ls")).doesNotContain("dora");
 
         int port = TestPeer.freePort();
-        Program.Result invited = team.peer().service("shell", "-c", invite + port);
+        team.shell("cluster:remote-open --address 127.0.0.1 --api-port " + port + " --gateway-port "
+                + TestPeer.freePort() + " --s3-port " + TestPeer.freePort());
+        Program.Result invited = team.peer().service("shell", "-c", invite);
         Map<String, String> laptop = Map.of(
                 "PINION_CONTEXTS",
                 folder.resolve("contexts.json").toString(),
@@ -193,6 +193,5 @@ class TeamClientsTest {
         assertThat(run.apply("ipfs-cluster-ctl --host http://127.0.0.1:" + port + " id")
                         .out())
                 .contains("the server speaks TLS");
-        assertThat(team.peer().folder().resolve("service.json")).content().contains("/ip4/0.0.0.0/tcp/" + port);
     }
 }

@@ -32,23 +32,25 @@ import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.internal.HttpStatusException;
+import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.tls.AuthorityCertificate;
 import org.pinion.toolkit.credential.Creator;
+import org.pinion.toolkit.internal.ApiUrls;
 import org.pinion.toolkit.internal.RemoteAccess;
 
-/** {@code users invite}: a user, a token and a listener with TLS in one command. Any thread. */
+/** {@code users invite}: a user, a token and the command that signs in with it. Any thread. */
 final class InviteEndpoint {
+    private static final int HTTPS_PORT = 443;
+
     private final UserStore store;
     private final Parts parts;
-    private final RemoteListener listener;
     private final BooleanSupplier inUse;
     private final InstantSource clock;
 
     InviteEndpoint(UserStore store, Parts parts, BooleanSupplier inUse, InstantSource clock) {
         this.store = store;
         this.parts = parts;
-        this.listener = new RemoteListener(parts);
         this.inUse = inUse;
         this.clock = clock;
     }
@@ -69,19 +71,16 @@ final class InviteEndpoint {
                         Parameter.query(
                                 "address",
                                 ApiSchema.STRING,
-                                "HOST or HOST:PORT at which the user reaches this peer; needed only while remote access is closed"),
+                                "HOST or HOST:PORT at which the user reaches this peer, if remote access serves it under several hosts"),
                         Confirmation.PARAMETER)
                 .response(Documents.json(UserInvitation.class))
                 .command(EndpointCommand.of("users invite", "name")
                         .describedAs("""
 Creates a token, and prints it with the login command for the other machine. After "remote open", that command leads to \
-this member's address of remote access. While remote access is closed, --address opens only this peer's REST API instead: by \
-default on port 9443 of all interfaces, with a self-signed certificate, saved as api.restapi.remote_listen_multiaddress.
+this member's address of remote access. While remote access is closed, it leads to a listener of the REST API \
+that serves other machines over TLS. Without one, the command fails and changes nothing.
 """)
                         .example("{} bob --role own", "lets bob sign in from a laptop, after remote open")
-                        .example(
-                                "{} ada --role admin --address 192.0.2.7",
-                                "lets ada administer the cluster without remote access")
                         .shownAs("{token}"))
                 .jsonOf((self, call) ->
                         self.invite(call, call.text("name"), Role.parse(call.text("role")), call.text("address"))));
@@ -99,15 +98,10 @@ default on port 9443 of all interfaces, with a self-signed certificate, saved as
         return account;
     }
 
-    /** With an empty {@code address}, the invitation needs remote access to be open. */
+    /** An empty {@code address} leaves the choice of the host to the peer. */
     UserInvitation invite(EndpointCall call, String user, Role role, String address) throws IOException {
         Account account = check(user);
-        Optional<Entrance> remote = remoteEntrance(call, address);
-        if (remote.isEmpty() && address.isEmpty()) {
-            throw new HttpStatusException(
-                    409,
-                    "remote access is closed; run \"remote open\" first, or pass --address HOST to open only this peer's REST API");
-        }
+        Entrance entrance = entrance(call, address);
         Creator creator = store.creators.of(call.exchange().caller());
         String notice = (inUse.getAsBoolean() ? "" : TokenEndpoints.FIRST_TOKEN + Lockout.confirmFirstToken(call, role))
                 + (creator.isOperator() ? "" : "\n" + creator.hint("This token"));
@@ -115,61 +109,51 @@ default on port 9443 of all interfaces, with a self-signed certificate, saved as
         String id = TokenText.id(text);
         String name = "invited-" + id.substring(id.length() - 6);
         call.exchange().auditTarget(account.user() + "/" + name + " (" + role.text() + ")");
-        Runnable issue = () -> {
-            Instant now = clock.instant();
-            if (!store.wasAdded(account)) {
-                store.add(account, now);
-            }
-            store.tokens.issue(Token.of(text, account, name, new Token.Grant(role, false, ""), now)
-                    .limitedBy(null, null, creator));
-        };
-        if (remote.isPresent()) {
-            issue.run();
-            return remote.get().invitation(text, notice);
+        Instant now = clock.instant();
+        if (!store.wasAdded(account)) {
+            store.add(account, now);
         }
-        // The listener comes first, because a token that is never shown could lock everybody out.
-        RemoteListener.Opened opened = listener.open(address, issue);
-        return new Entrance(opened.url(), opened.fingerprint().hex())
-                .invitation(
-                        text,
-                        notice
-                                + "\nThis port serves only this peer's REST API. \"remote open\" serves the console, the gateway"
-                                + " and S3 too, on all members.");
+        store.tokens.issue(Token.of(text, account, name, new Token.Grant(role, false, ""), now)
+                .limitedBy(null, null, creator));
+        return entrance.invitation(text, notice);
     }
 
-    /** Empty while remote access is closed. */
-    private Optional<Entrance> remoteEntrance(EndpointCall call, String address) throws IOException {
+    private Entrance entrance(EndpointCall call, String address) throws IOException {
+        Exchange.Request request = call.exchange().request();
+        String host = (address.isEmpty() ? request.header("host").orElse("") : address).replaceFirst(":[0-9]+$", "");
         RemoteAccess access = parts.of(RemoteAccess.class).now();
-        if (access == null) {
-            return Optional.empty();
-        }
-        URI wanted = address.isEmpty() ? null : RemoteListener.parse(address);
-        String host = wanted == null
-                ? call.exchange().request().header("host").orElse("").replaceFirst(":[0-9]+$", "")
-                : wanted.getHost();
-        Optional<String> url = access.url("restapi", host.replaceAll("[\\[\\]]", ""));
-        if (url.isEmpty()) {
-            return Optional.empty();
-        }
-        URI served = URI.create(url.get());
-        // The other listener is no fallback: a mistyped address would open a port that "remote close" does not close.
-        if (wanted != null
-                && (!host.equalsIgnoreCase(served.getHost())
-                        || (wanted.getPort() >= 0 && wanted.getPort() != served.getPort()))) {
+        Optional<String> remote =
+                access == null ? Optional.empty() : access.url("restapi", host.replaceAll("[\\[\\]]", ""));
+        URI url = URI.create(remote.orElseGet(() -> listenerUrl(request)));
+        if (!address.isEmpty()
+                && !address.equalsIgnoreCase(url.getHost())
+                && !address.equalsIgnoreCase(url.getHost() + ":" + (url.getPort() < 0 ? HTTPS_PORT : url.getPort()))) {
             throw new HttpStatusException(
                     409,
-                    "remote access serves this peer at " + served + ", not at " + address
+                    "other machines reach this peer at " + url + ", not at " + address
                             + "; omit --address, or set the hosts of this peer with \"remote address\"");
         }
+        return new Entrance(url.toString(), access == null || remote.isEmpty() ? "" : fingerprint(access));
+    }
+
+    /** The token would cross the network in the clear through a listener without TLS. */
+    private String listenerUrl(Exchange.Request request) {
+        ApiUrls urls = parts.of(ApiUrls.class).now();
+        String url = urls == null ? "" : urls.locate("restapi", request).url();
+        if (!url.startsWith("https:") || ApiUrls.isLoopback(url)) {
+            throw new HttpStatusException(
+                    409,
+                    "remote access is closed, and no listener serves other machines over TLS; run \"remote open\" first");
+        }
+        return url;
+    }
+
+    private static String fingerprint(RemoteAccess access) throws IOException {
+        Optional<String> pem = access.authority();
         try {
-            Optional<String> pem = access.authority();
-            return Optional.of(new Entrance(
-                    url.get(),
-                    pem.isEmpty()
-                            ? ""
-                            : AuthorityCertificate.parse(pem.get())
-                                    .fingerprint()
-                                    .hex()));
+            return pem.isEmpty()
+                    ? ""
+                    : AuthorityCertificate.parse(pem.get()).fingerprint().hex();
         } catch (CertificateException e) {
             throw new IOException("cannot read the certificate of the cluster's authority: " + e.getMessage(), e);
         }

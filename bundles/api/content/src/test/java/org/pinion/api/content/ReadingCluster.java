@@ -208,7 +208,6 @@ final class ReadingCluster implements AutoCloseable {
         endpoints = new PeerEndpoints(first.services.context(), executors);
         endpoints.add(first.api);
         RestApi api = new RestApi(
-                first.services.context(),
                 Map.of("http.listen.multiaddress", new String[] {"/ip4/127.0.0.1/tcp/0"}),
                 new SectionReader(secrets(first.id), new TestFolder(folder)),
                 endpoints);

@@ -76,12 +76,7 @@ public final class EndpointWhiteboard {
         endpoints.remove(provider);
     }
 
-    /** An extra listener is registered while the REST API activates, when getting the REST API would be a cycle. */
-    @Reference(
-            cardinality = ReferenceCardinality.MULTIPLE,
-            policy = ReferencePolicy.DYNAMIC,
-            service = HttpApi.class,
-            target = "(!(" + RestApi.EXTRA + "=*))")
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, service = HttpApi.class)
     void addApi(ServiceReference<HttpApi> reference) {
         apis.add(reference);
         updatedApi(reference);

@@ -18,16 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.FrameworkUtil;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
-import org.pinion.common.http.ExtraListener;
 import org.pinion.spi.access.Requirement;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.exec.MemoryUse;
@@ -48,68 +43,27 @@ import org.pinion.spi.http.Route;
 public final class RestApi implements HttpApi {
     static final String PID = "org.pinion.api.restapi";
 
-    /** The service property that marks an {@link ExtraListener}. */
-    static final String EXTRA = "pinion.restapi.extra";
-
     private final HttpSettingsReader reader;
-    private final BundleContext context;
     private final PeerEndpoints endpoints;
     private volatile HttpSettings settings;
     private volatile AccessSettings access;
-    private final Slot remote = new Slot();
 
     /** Checks the section. */
     @Activate
     public RestApi(
-            BundleContext context,
-            Map<String, Object> section,
-            @Reference HttpSettingsReader reader,
-            @Reference PeerEndpoints endpoints) {
-        this.context = context;
+            Map<String, Object> section, @Reference HttpSettingsReader reader, @Reference PeerEndpoints endpoints) {
         this.reader = reader;
         this.endpoints = endpoints;
-        this.settings = RestSettings.of(section, reader);
+        this.settings = reader.read(PID, section);
         this.access = AccessSettings.of(section);
-        openExtraListeners(section);
     }
 
     /** Takes changed settings: the server reads them with the next request, and opens listeners again that differ. */
     @Modified
-    synchronized void modified(Map<String, Object> section) {
-        HttpSettings changed = RestSettings.of(section, reader);
+    void modified(Map<String, Object> section) {
+        HttpSettings changed = reader.read(PID, section);
         access = AccessSettings.of(section);
         settings = changed;
-        openExtraListeners(section);
-    }
-
-    private void openExtraListeners(Map<String, Object> section) {
-        Optional<HttpApi> wantedRemote =
-                RestSettings.remote(section, reader).map(own -> SelfSignedListener.of(this, own));
-        remote.set(wantedRemote);
-    }
-
-    /** Keeps one extra listener registered, and replaces it only when its settings change. */
-    private final class Slot {
-        private Optional<HttpSettings> registered = Optional.empty();
-        private @Nullable ServiceRegistration<HttpApi> registration;
-
-        void set(Optional<HttpApi> wanted) {
-            if (wanted.map(HttpApi::settings).equals(registered)) {
-                return;
-            }
-            if (registration != null) {
-                registration.unregister();
-            }
-            registered = wanted.map(HttpApi::settings);
-            registration = wanted.map(api -> context.registerService(
-                            HttpApi.class, api, FrameworkUtil.asDictionary(Map.of(EXTRA, true))))
-                    .orElse(null);
-        }
-    }
-
-    @Deactivate
-    synchronized void close() {
-        remote.set(Optional.empty());
     }
 
     @Override

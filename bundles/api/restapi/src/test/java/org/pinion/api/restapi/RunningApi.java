@@ -93,7 +93,7 @@ final class RunningApi implements AutoCloseable {
         log = new MemoryEventLog(executors);
         events = new BuiltInEvents(services.context(), log, new TestSecrets(credentials));
         endpoints = new PeerEndpoints(services.context(), executors, Shipped.class::isInstance);
-        api = new RestApi(services.context(), section, reader(folder, credentials), endpoints);
+        api = new RestApi(section, reader(folder, credentials), endpoints);
         services.put(EventLog.class, log);
         services.put(Pinset.class, cluster);
         services.put(PinsetImport.class, cluster);
@@ -172,7 +172,6 @@ final class RunningApi implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        api.close();
         endpoints.close();
         events.close();
         log.close();

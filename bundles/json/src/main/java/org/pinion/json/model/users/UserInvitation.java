@@ -21,7 +21,7 @@ public record UserInvitation(
         String url,
 
         @DocumentField(
-                "The SHA-256 hash, in hex, of the key of the cluster's authority or of the peer's self-signed certificate; empty for a certificate from elsewhere")
+                "The SHA-256 hash, in hex, of the key of the cluster's authority; empty for a certificate from elsewhere")
         String fingerprint,
 
         @DocumentField("Shown only here") String token,

@@ -13,8 +13,6 @@
  */
 package org.pinion.api.restapi.urls;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +23,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.HttpApi;
-import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.internal.HttpListening;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.ApiUrls;
@@ -92,17 +88,10 @@ public final class ApiLocator implements ApiUrls {
     }
 
     private List<String> listenerUrls(String api, CallerHost caller) {
-        List<String> urls = new ArrayList<>();
         HttpApi service = service(api);
-        if (service != null) {
-            urls.addAll(ListenerUrls.of(bound(api), service.settings().tls(), caller.name()));
-        }
-        List<Multiaddr> invited = api.equals(REST_API) ? bound("restapi.remote") : List.of();
-        if (!invited.isEmpty()) {
-            Path folder = parts.of(PeerFolder.class).get().root();
-            urls.addAll(ListenerUrls.of(invited, Optional.of(HttpSettings.Tls.selfSigned(folder)), caller.name()));
-        }
-        return urls;
+        return service == null
+                ? List.of()
+                : ListenerUrls.of(bound(api), service.settings().tls(), caller.name());
     }
 
     private List<Multiaddr> bound(String listener) {

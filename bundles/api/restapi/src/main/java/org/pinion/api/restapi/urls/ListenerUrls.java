@@ -35,10 +35,8 @@ final class ListenerUrls {
 
     /** @param callerHost see {@link CallerHost#name} */
     static List<String> of(List<Multiaddr> addresses, Optional<HttpSettings.Tls> tls, String callerHost) {
-        // Clients know a self-signed certificate by its fingerprint, whatever it names.
-        CertificateNames names = tls.filter(files -> !files.isSelfSigned())
-                .map(files -> CertificateNames.read(files.certificate()))
-                .orElse(CertificateNames.NONE);
+        CertificateNames names =
+                tls.map(files -> CertificateNames.read(files.certificate())).orElse(CertificateNames.NONE);
         List<String> urls = new ArrayList<>();
         for (Multiaddr address : addresses) {
             String port = address.value("tcp").orElse("");

@@ -42,9 +42,6 @@ public final class ReloadingTls extends SslContextFactory.Server {
     public ReloadingTls(String api, HttpSettings.Tls files) throws IOException {
         this.api = api;
         this.files = files;
-        if (files.isSelfSigned()) {
-            SelfSignedCertificate.createIfMissing(files.certificate());
-        }
         this.used = FileStamp.of(files);
         boolean notIssued = files.isAcme() && Files.notExists(files.certificate());
         setKeyStore(notIssued ? PemFiles.emptyKeyStore() : PemFiles.keyStore(files, PASSWORD));
