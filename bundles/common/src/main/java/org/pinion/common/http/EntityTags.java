@@ -13,8 +13,8 @@
  */
 package org.pinion.common.http;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Compares the entity tags in a conditional header with that of the content. It also accepts tags without quotes, as Amazon
@@ -24,6 +24,7 @@ import java.util.List;
  */
 public final class EntityTags {
     private static final String WEAK = "W/";
+    private static final Pattern ELEMENT = Pattern.compile("(?:\"[^\"]*+\"?+|[^,\"]++)++");
 
     private EntityTags() {}
 
@@ -52,21 +53,11 @@ public final class EntityTags {
 
     /** The elements of a list as they are written, without the empty ones. A comma between quotes belongs to its tag. */
     public static List<String> split(String header) {
-        List<String> tags = new ArrayList<>();
-        boolean isQuoted = false;
-        int start = 0;
-        for (int i = 0; i <= header.length(); i++) {
-            if (i == header.length() || (header.charAt(i) == ',' && !isQuoted)) {
-                String tag = header.substring(start, i).trim();
-                if (!tag.isEmpty()) {
-                    tags.add(tag);
-                }
-                start = i + 1;
-            } else if (header.charAt(i) == '"') {
-                isQuoted = !isQuoted;
-            }
-        }
-        return List.copyOf(tags);
+        return ELEMENT.matcher(header)
+                .results()
+                .map(tag -> tag.group().trim())
+                .filter(tag -> !tag.isEmpty())
+                .toList();
     }
 
     private static boolean matches(String header, String wanted, boolean acceptsWeak) {

@@ -16,16 +16,15 @@ package org.pinion.common.http;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Parses and formats the dates in headers. Pure.
@@ -33,20 +32,17 @@ import org.jspecify.annotations.Nullable;
  * @spec RFC 9110 sections 5.6.7 and 10.2.3
  */
 public final class HttpDates {
-    private static final List<String> MONTHS =
-            List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
+    private static final Pattern WEEKDAY = Pattern.compile("^\\p{Alpha}{3,9},? ");
 
-    private static final String WEEKDAY = "(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?";
-    private static final String TIME = "(?<hour>\\d\\d):(?<minute>\\d\\d)(?::(?<second>[0-5]\\d|60))?";
-
-    /** The preferred format, and that of RFC 850. */
-    private static final Pattern DAY_FIRST = Pattern.compile(
-            "(?:" + WEEKDAY + ", )?(?<day>\\d\\d?)[ -](?<month>[a-z]{3})[ -](?<year>\\d{4}|\\d\\d) " + TIME
-                    + " (?:GMT|UTC|(?<offset>[+-]\\d{4}))",
-            Pattern.CASE_INSENSITIVE);
-
-    private static final Pattern ASCTIME = Pattern.compile(
-            WEEKDAY + " (?<month>[a-z]{3})  ?(?<day>\\d\\d?) " + TIME + " (?<year>\\d{4})", Pattern.CASE_INSENSITIVE);
+    /** The preferred format, that of RFC 850 and that of C's {@code asctime}, each without the day of the week. */
+    private static final DateTimeFormatter ACCEPTED = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .appendPattern("[d MMM uuuu HH:mm[:ss] ['GMT']['UTC'][xx]][d-MMM-")
+            .appendValueReduced(ChronoField.YEAR, 2, 2, 1977)
+            .appendPattern(" HH:mm:ss 'GMT'][MMM [ ]d HH:mm:ss uuuu]")
+            .toFormatter(Locale.US)
+            .withResolverStyle(ResolverStyle.STRICT)
+            .withZone(ZoneOffset.UTC);
 
     private static final DateTimeFormatter PREFERRED = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
@@ -60,12 +56,11 @@ public final class HttpDates {
      * list of dates, which HTTP treats as a missing header.
      */
     public static Optional<Instant> parse(String text) {
-        Matcher dayFirst = DAY_FIRST.matcher(text.trim());
-        if (dayFirst.matches()) {
-            return toInstant(dayFirst, dayFirst.group("offset"));
+        try {
+            return Optional.of(ACCEPTED.parse(WEEKDAY.matcher(text.trim()).replaceFirst(""), Instant::from));
+        } catch (DateTimeException noDate) {
+            return Optional.empty();
         }
-        Matcher asctime = ASCTIME.matcher(text.trim());
-        return asctime.matches() ? toInstant(asctime, null) : Optional.empty();
     }
 
     /** Formats a time such as {@code Sun, 06 Nov 1994 08:49:37 GMT}. */
@@ -82,30 +77,5 @@ public final class HttpDates {
                         .filter(now::isBefore)
                         .map(date -> Duration.between(now, date))
                         .orElse(Duration.ZERO);
-    }
-
-    private static Optional<Instant> toInstant(Matcher date, @Nullable String offset) {
-        int year = number(date, "year");
-        if (date.group("year").length() == 2) {
-            year += year < 77 ? 2000 : 1900;
-        }
-        try {
-            return Optional.of(LocalDateTime.of(
-                            year,
-                            MONTHS.indexOf(date.group("month").toLowerCase(Locale.ROOT)) + 1,
-                            number(date, "day"),
-                            number(date, "hour"),
-                            number(date, "minute"),
-                            // Java has no leap seconds.
-                            Math.min(59, number(date, "second")))
-                    .toInstant(offset == null ? ZoneOffset.UTC : ZoneOffset.of(offset)));
-        } catch (DateTimeException noSuchTime) {
-            return Optional.empty();
-        }
-    }
-
-    private static int number(Matcher date, String group) {
-        String digits = date.group(group);
-        return digits == null ? 0 : Integer.parseInt(digits);
     }
 }

@@ -16,12 +16,11 @@ package org.pinion.spi.adder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.FileAttributes;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.spi.ClusterException;
@@ -150,15 +149,7 @@ public final class PartSource implements AddSource {
 
     /** As an absolute path is cleaned: no empty segments, {@code .} or {@code ..}; without the first slash. */
     static String clean(String name) {
-        Deque<String> kept = new ArrayDeque<>();
-        for (String segment : name.split("/")) {
-            if (segment.equals("..")) {
-                kept.pollLast();
-            } else if (!segment.isEmpty() && !segment.equals(".")) {
-                kept.addLast(segment);
-            }
-        }
-        return String.join("/", kept);
+        return String.join("/", IpfsPath.split(IpfsPath.normalize(name)));
     }
 
     private static ClusterException bad(String message) {

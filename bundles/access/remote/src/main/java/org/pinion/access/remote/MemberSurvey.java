@@ -37,7 +37,7 @@ final class MemberSurvey {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final int MAX_POLLS = 100;
 
-    /** A member responds only once the records have woken its bundle, so it is taken for an earlier release only after these. */
+    /** A member responds only once the records have woken its bundle, so it is taken for one without the bundle only after these. */
     private static final int POLLS_OF_UNSUPPORTED = 25;
 
     /** A member that has no certificate may be about to get the sealing secret. */

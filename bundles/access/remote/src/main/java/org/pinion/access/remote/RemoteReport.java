@@ -142,7 +142,7 @@ record RemoteReport(Opening opening, List<Finding> findings) {
         if (report == null) {
             return List.of(
                     finding.kind() == PeerOutcome.Kind.UNSUPPORTED
-                            ? "opens nothing: it runs an earlier release, or lacks the feature pinion-access-remote"
+                            ? "opens nothing: it runs IPFS Cluster, or lacks the feature pinion-access-remote"
                             : "is unreachable, and follows this setting when it is back");
         }
         List<String> lines = new ArrayList<>();

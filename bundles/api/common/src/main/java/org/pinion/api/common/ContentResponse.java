@@ -14,9 +14,7 @@
 package org.pinion.api.common;
 
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +23,7 @@ import org.pinion.common.http.ByteRange;
 import org.pinion.common.http.HttpDates;
 import org.pinion.common.http.Preconditions;
 import org.pinion.common.http.RangeSelection;
+import org.pinion.common.site.UrlText;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.internal.HttpStatusException;
@@ -100,7 +99,7 @@ public final class ContentResponse {
         Exchange.Request request = exchange.request();
         String name = request.parameter("filename").isEmpty() ? defaultName : request.parameter("filename");
         String ascii = name.replaceAll("[^\\x20-\\x7e]|[\"\\\\]", "_");
-        String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+        String encoded = UrlText.encode(name);
         String kind = attachment || request.parameter("download").equals("true") ? "attachment" : "inline";
         return header("Content-Disposition", kind + "; filename=\"" + ascii + "\"; filename*=UTF-8''" + encoded);
     }

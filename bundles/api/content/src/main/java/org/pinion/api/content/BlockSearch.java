@@ -161,7 +161,7 @@ final class BlockSearch {
         }
     }
 
-    /** Peers of IPFS Cluster, older releases and peers that do not trust this one share their blocks only by bitswap. */
+    /** Peers of IPFS Cluster and peers that do not trust this one share their blocks only by bitswap. */
     private void connectToUnansweringMembers() {
         probes.forEach((peer, probe) -> {
             if (probe.isCompletedExceptionally()) {

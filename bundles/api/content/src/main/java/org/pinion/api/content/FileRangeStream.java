@@ -17,11 +17,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
+import org.pinion.common.BulkInputStream;
 import org.pinion.common.http.ByteRange;
 import org.pinion.spi.exec.Reservation;
 
 /** A range of a file. Closing it ends the read and returns its memory. For one thread at a time. */
-final class FileRangeStream extends InputStream {
+final class FileRangeStream extends BulkInputStream {
     private final ContentRead read;
     private final Reservation memory;
     private final InputStream content;
@@ -33,12 +34,6 @@ final class FileRangeStream extends InputStream {
         this.memory = memory;
         content = read.files().open(read.cid(), range.first());
         remaining = range.length();
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -61,16 +61,12 @@ public final class PinSearchQuery implements AutoCloseable {
             Cid cid,
             @DocumentField(optional = true) @Nullable List<Cid> except) {}
 
-    /**
-     * The root of a pin, or that no pin of the peer contains the block, or that the peer cannot tell. Earlier releases send no field
-     * after a search that failed or timed out, and take the presence of {@code busy} for a reason to retry.
-     */
+    /** The root of a pin, or that no pin of the peer contains the block. With neither, the peer cannot tell. */
     record Found(
             @DocumentField(optional = true) @Nullable Cid pin,
-            @DocumentField(optional = true) @Nullable Boolean busy,
             @DocumentField(optional = true) boolean absent) {
-        static final Found ABSENT = new Found(null, null, true);
-        static final Found UNKNOWN = new Found(null, true, false);
+        static final Found ABSENT = new Found(null, true);
+        static final Found UNKNOWN = new Found(null, false);
     }
 
     /** The services are looked up by the first query. */
@@ -106,7 +102,7 @@ public final class PinSearchQuery implements AutoCloseable {
                                             .filter(PinnedContent::isRecursive)
                                             .isPresent());
             return node.findPin(block, isServed.and(root -> !except.contains(root)), LIMIT)
-                    .map(root -> new Found(root, null, false))
+                    .map(root -> new Found(root, false))
                     .orElse(Found.ABSENT);
         } catch (ClusterException unknown) {
             LOG.debug("looking up the pin of {} failed: {}", block, unknown.getMessage());

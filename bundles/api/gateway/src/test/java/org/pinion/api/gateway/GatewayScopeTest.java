@@ -74,13 +74,12 @@ class GatewayScopeTest implements PeerQueries, PeerNames {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"offline", "failing", "unsure", "earlier release"})
+    @ValueSource(strings = {"offline", "failing", "unsure"})
     void aPeerThatCannotTellCausesA503ThatIsNotCached(String peer) throws IOException {
         assertThat(get().status()).isEqualTo(404);
         switch (peer) {
             case "offline" -> alive = false;
             case "unsure" -> other = wanted -> PinSearchQuery.Found.UNKNOWN;
-            case "earlier release" -> other = wanted -> new PinSearchQuery.Found(null, null, false);
             default ->
                 other = wanted -> {
                     throw new ClusterException(ErrorCode.TIMEOUT, "no response");
@@ -90,7 +89,7 @@ class GatewayScopeTest implements PeerQueries, PeerNames {
         assertThat(get().header("Cache-Control")).isEqualTo("no-store");
 
         alive = true;
-        other = wanted -> new PinSearchQuery.Found(PIN.cid(), null, false);
+        other = wanted -> new PinSearchQuery.Found(PIN.cid(), false);
         assertThat(get().body()).isEqualTo("below a root");
     }
 
@@ -98,7 +97,7 @@ class GatewayScopeTest implements PeerQueries, PeerNames {
     void aSharedBlockIsServedWhileItsHolderStillNamesARemovedPin() throws IOException {
         Cid removed = TrackerFakes.cid(2);
         other = wanted ->
-                new PinSearchQuery.Found(List.of(removed).equals(wanted.except()) ? PIN.cid() : removed, null, false);
+                new PinSearchQuery.Found(List.of(removed).equals(wanted.except()) ? PIN.cid() : removed, false);
 
         assertThat(get().status()).isEqualTo(200);
     }

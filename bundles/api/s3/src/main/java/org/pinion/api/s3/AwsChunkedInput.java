@@ -24,12 +24,13 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BulkInputStream;
 
 /**
  * Decodes a body in {@code aws-chunked}, and verifies the chain of its signatures if it has one. It reports its end only after the last chunk
  * and the trailers. For one thread.
  */
-final class AwsChunkedInput extends InputStream {
+final class AwsChunkedInput extends BulkInputStream {
     private static final int MAX_LINE_BYTES = 512;
     private static final int MAX_TRAILERS = 8;
     private static final String TRAILER_SIGNATURE = "x-amz-trailer-signature";
@@ -57,12 +58,6 @@ final class AwsChunkedInput extends InputStream {
     /** By their lower-case names; complete at the end. */
     Map<String, String> trailers() {
         return trailers;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -16,16 +16,16 @@ package org.pinion.api.s3;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.buckets.api.StoredObject;
 import org.pinion.common.http.ByteRange;
-import org.pinion.common.http.EntityTags;
-import org.pinion.common.http.HttpDates;
+import org.pinion.common.http.Preconditions;
 import org.pinion.spi.content.FileContent;
 
 /** The object that a request copies. */
@@ -64,21 +64,12 @@ record CopySource(String bucket, StoredObject object) {
 
     /** As in HTTP, a condition on the entity tag takes precedence over the one on the time. */
     private static boolean meetsConditions(StoredObject object, S3Request request) {
-        String etag = object.content().etag();
-        Instant modified = object.modified().truncatedTo(ChronoUnit.SECONDS);
-        String match = request.header(HEADER + "-if-match");
-        String noneMatch = request.header(HEADER + "-if-none-match");
-        boolean isUnchanged = match.isEmpty()
-                ? HttpDates.parse(request.header(HEADER + "-if-unmodified-since"))
-                        .filter(modified::isAfter)
-                        .isEmpty()
-                : EntityTags.matchesStrongly(match, etag);
-        boolean isChanged = noneMatch.isEmpty()
-                ? HttpDates.parse(request.header(HEADER + "-if-modified-since"))
-                        .map(modified::isAfter)
-                        .orElse(true)
-                : !EntityTags.matchesWeakly(noneMatch, etag);
-        return isUnchanged && isChanged;
+        Map<String, List<String>> headers = Stream.of(
+                        "if-match", "if-none-match", "if-modified-since", "if-unmodified-since")
+                .collect(Collectors.toMap(name -> name, name -> List.of(request.header(HEADER + "-" + name))));
+        Preconditions conditions =
+                new Preconditions(headers, ObjectHeaders.quoted(object.content().etag()), object.modified());
+        return !conditions.failed() && !conditions.notModified();
     }
 
     ByteRange range(S3Request request) {

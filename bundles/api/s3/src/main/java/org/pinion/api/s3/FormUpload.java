@@ -14,7 +14,6 @@
 package org.pinion.api.s3;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.pinion.buckets.api.ObjectContent;
+import org.pinion.common.BulkInputStream;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.http.internal.HeaderValue;
 import org.pinion.spi.http.internal.MultipartReader;
@@ -197,19 +197,13 @@ final class FormUpload {
     }
 
     /** The content of the file. It reports its end only when its length is allowed and the form is complete. */
-    private final class File extends InputStream {
+    private final class File extends BulkInputStream {
         private final FormPolicy policy;
         private long bytes;
         private boolean hasEnded;
 
         File(FormPolicy policy) {
             this.policy = policy;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

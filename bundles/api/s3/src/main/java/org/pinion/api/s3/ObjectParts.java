@@ -32,7 +32,7 @@ import org.pinion.buckets.api.StoredObject;
 record ObjectParts(List<Part> parts, boolean isMultipart) {
     static final String SIZES = "x-amz-mp-part-sizes";
 
-    /** Release 0.3.0 sends an attribute as a header unless it has this prefix. */
+    /** It has the prefix of the checksums, so that it is dropped with them. */
     static final String CHECKSUMS = Checksum.PREFIX + "parts";
 
     private static final int MAX_SIZES_CHARS = 4 << 10;

@@ -25,13 +25,14 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BulkInputStream;
 import org.pinion.common.http.HttpNumbers;
 
 /**
  * The content of a request. In place of reporting its end, it throws if the length, a hash or the checksum is not what the request says, so
  * nothing is stored then. For one thread.
  */
-final class VerifiedBody extends InputStream {
+final class VerifiedBody extends BulkInputStream {
     static final long MAX_BYTES = 5L << 30;
 
     private static final String SIGNED_CHUNKS = "STREAMING-" + Signature.ALGORITHM + "-PAYLOAD";
@@ -173,12 +174,6 @@ final class VerifiedBody extends InputStream {
     /** Whether the request says that it has no content. */
     boolean isDeclaredEmpty() {
         return claims.length == 0;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.http.internal;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -64,38 +61,12 @@ public final class CommandArguments {
         if (!parts.next()) {
             return;
         }
-        BufferedReader lines =
-                new BufferedReader(new InputStreamReader(new Bounded(parts.content()), StandardCharsets.UTF_8));
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-            into.add(line);
+        byte[] lines = parts.content().readNBytes(MAX_BODY_BYTES + 1);
+        if (lines.length > MAX_BODY_BYTES) {
+            throw new ClusterException(
+                    ErrorCode.TOO_LARGE,
+                    "the arguments in the body are larger than " + MAX_BODY_BYTES + " bytes; send them in parts");
         }
-    }
-
-    /** Ends what does not end. */
-    private static final class Bounded extends InputStream {
-        private final InputStream in;
-        private int leftBytes = MAX_BODY_BYTES;
-
-        Bounded(InputStream in) {
-            this.in = in;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-            int size = in.read(target, offset, length);
-            leftBytes -= Math.max(0, size);
-            if (leftBytes < 0) {
-                throw new ClusterException(
-                        ErrorCode.TOO_LARGE,
-                        "the arguments in the body are larger than " + MAX_BODY_BYTES + " bytes; send them in parts");
-            }
-            return size;
-        }
+        new String(lines, StandardCharsets.UTF_8).lines().forEach(into::add);
     }
 }

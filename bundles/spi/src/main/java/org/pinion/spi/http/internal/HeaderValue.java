@@ -13,10 +13,13 @@
  */
 package org.pinion.spi.http.internal;
 
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,27 +32,25 @@ import org.jspecify.annotations.Nullable;
 public record HeaderValue(String value, Map<String, String> parameters) {
     private static final String UTF8 = "utf-8''";
 
+    /** Any other backslash stands for itself, because Windows clients send paths unescaped. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\([\"\\\\])");
+
+    private static final Pattern PARAMETER =
+            Pattern.compile(";([^=;]*+)=(?:\"((?:[^\"\\\\]++|\\\\[\"\\\\]?+)*+)|([^;]*+))");
+
     /** Splits a header; what cannot be understood is left out. */
     public static HeaderValue parse(String text) {
-        int semicolon = text.indexOf(';');
-        if (semicolon < 0) {
-            return new HeaderValue(text.strip(), Map.of());
-        }
         Map<String, String> parameters = new HashMap<>();
-        int at = semicolon;
-        while (at < text.length()) {
-            int equals = text.indexOf('=', at);
-            if (equals < 0) {
-                break;
-            }
-            String name = text.substring(at + 1, equals).strip().toLowerCase(Locale.ROOT);
-            StringBuilder value = new StringBuilder();
-            at = equals + 1 < text.length() && text.charAt(equals + 1) == '"'
-                    ? quoted(text, equals + 2, value)
-                    : token(text, equals + 1, value);
-            put(parameters, name, value.toString());
+        for (Matcher found = PARAMETER.matcher(text); found.find(); ) {
+            String quoted = found.group(2);
+            put(
+                    parameters,
+                    found.group(1).strip().toLowerCase(Locale.ROOT),
+                    quoted == null
+                            ? found.group(3).strip()
+                            : ESCAPE.matcher(quoted).replaceAll("$1"));
         }
-        return new HeaderValue(text.substring(0, semicolon).strip(), parameters);
+        return new HeaderValue(text.split(";", 2)[0].strip(), parameters);
     }
 
     private static void put(Map<String, String> parameters, String name, String value) {
@@ -59,29 +60,6 @@ public record HeaderValue(String value, Map<String, String> parameters) {
         } else {
             parameters.putIfAbsent(name, value);
         }
-    }
-
-    /** Reads up to the closing quote; returns where the next semicolon is. */
-    private static int quoted(String text, int from, StringBuilder out) {
-        int at = from;
-        while (at < text.length() && text.charAt(at) != '"') {
-            char c = text.charAt(at);
-            if (c == '\\' && at + 1 < text.length() && (text.charAt(at + 1) == '"' || text.charAt(at + 1) == '\\')) {
-                at++;
-                c = text.charAt(at);
-            }
-            out.append(c);
-            at++;
-        }
-        int next = text.indexOf(';', at);
-        return next < 0 ? text.length() : next;
-    }
-
-    private static int token(String text, int from, StringBuilder out) {
-        int next = text.indexOf(';', from);
-        int end = next < 0 ? text.length() : next;
-        out.append(text.substring(from, end).strip());
-        return end;
     }
 
     /** Percent encoding of form data. */
@@ -95,28 +73,11 @@ public record HeaderValue(String value, Map<String, String> parameters) {
          * @return null if a {@code %} is not followed by two hex digits
          */
         public static @Nullable String decode(String text, boolean plusIsBlank) {
-            if (text.indexOf('%') < 0) {
-                return plusIsBlank ? text.replace('+', ' ') : text;
+            try {
+                return URLDecoder.decode(plusIsBlank ? text : text.replace("+", "%2B"), StandardCharsets.UTF_8);
+            } catch (IllegalArgumentException malformed) {
+                return null;
             }
-            byte[] raw = text.getBytes(StandardCharsets.UTF_8);
-            byte[] out = new byte[raw.length];
-            int size = 0;
-            for (int i = 0; i < raw.length; i++) {
-                byte b = raw[i];
-                if (b == '%') {
-                    int high = i + 2 < raw.length ? Character.digit(raw[i + 1], 16) : -1;
-                    int low = i + 2 < raw.length ? Character.digit(raw[i + 2], 16) : -1;
-                    if (high < 0 || low < 0) {
-                        return null;
-                    }
-                    b = (byte) (high << 4 | low);
-                    i += 2;
-                } else if (b == '+' && plusIsBlank) {
-                    b = ' ';
-                }
-                out[size++] = b;
-            }
-            return new String(out, 0, size, StandardCharsets.UTF_8);
         }
     }
 }

@@ -15,13 +15,13 @@ package org.pinion.api.server.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multihash;
 
 /**
  * Checks an {@code Authorization} header: HTTP basic authentication, or a bearer token signed with a user's password.
@@ -97,10 +97,6 @@ public final class RequestAuthenticator {
     }
 
     static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return Multihash.sha256(text.getBytes(StandardCharsets.UTF_8)).digest();
     }
 }

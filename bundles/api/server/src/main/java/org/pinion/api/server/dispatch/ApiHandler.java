@@ -34,6 +34,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.URIUtil;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.server.auth.AccessControl;
@@ -267,7 +268,7 @@ public final class ApiHandler {
         String tail = query == null ? "" : "?" + query;
         String cleaned = api.cleansPaths() ? RequestTargets.clean(path) : path;
         if (api.cleansPaths() && path.length() > 1 && path.endsWith("/") && cleaned.length() > 1) {
-            String target = RequestTargets.encode(cleaned.substring(0, cleaned.length() - 1));
+            String target = URIUtil.encodePath(cleaned.substring(0, cleaned.length() - 1));
             if (cleaned.equals(path) && TrailerSupport.of(request) == TrailerSupport.DROPS_TRAILERS) {
                 // relative, because a proxy may serve the API under a path prefix
                 target = ".." + target.substring(target.lastIndexOf('/'));
@@ -276,7 +277,7 @@ public final class ApiHandler {
             return;
         }
         if (!cleaned.equals(path)) {
-            redirect(exchange, 301, RequestTargets.encode(cleaned) + tail, end);
+            redirect(exchange, 301, URIUtil.encodePath(cleaned) + tail, end);
             return;
         }
         if (match.route() == null && otherwise != null) {

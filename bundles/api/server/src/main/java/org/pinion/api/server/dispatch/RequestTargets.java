@@ -13,51 +13,22 @@
  */
 package org.pinion.api.server.dispatch;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.http.internal.HeaderValue.Percent;
 
-/** Encodes, normalizes and parses the path and query of a request. */
+/** Normalizes and parses the path and query of a request. */
 public final class RequestTargets {
-    private static final String KEPT = "-_.~!$&'()*+,;=:@/";
-
     private RequestTargets() {}
-
-    /** Encodes a path for a {@code Location} header. */
-    public static String encode(String path) {
-        StringBuilder out = new StringBuilder(path.length() + 16);
-        for (byte b : path.getBytes(StandardCharsets.UTF_8)) {
-            char c = (char) (b & 0xff);
-            if (c < 128 && (Character.isLetterOrDigit(c) || KEPT.indexOf(c) >= 0)) {
-                out.append(c);
-            } else {
-                out.append(String.format("%%%02X", (int) c));
-            }
-        }
-        return out.toString();
-    }
 
     /** Removes empty segments, {@code .} and {@code ..} from a path, and keeps a trailing slash. */
     public static String clean(String path) {
-        if (!path.contains("//") && !path.contains("/.") && path.startsWith("/")) {
-            return path;
-        }
-        Deque<String> kept = new ArrayDeque<>();
-        for (String segment : path.split("/")) {
-            if (segment.equals("..")) {
-                kept.pollLast();
-            } else if (!segment.isEmpty() && !segment.equals(".")) {
-                kept.addLast(segment);
-            }
-        }
-        String cleaned = "/" + String.join("/", kept);
-        return path.endsWith("/") && cleaned.length() > 1 ? cleaned + "/" : cleaned;
+        boolean isClean = !path.contains("//") && !path.contains("/.") && path.startsWith("/");
+        return isClean ? path : IpfsPath.normalize(path);
     }
 
     /** Decodes the query parameters in order. Malformed pairs are skipped, as in the reference. */

@@ -16,33 +16,24 @@ package org.pinion.api.server.exchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.eclipse.jetty.util.NanoTime;
+import org.eclipse.jetty.io.IdleTimeout;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BulkInputStream;
 import org.pinion.spi.config.GoDuration;
 
 /**
  * A request body whose reads time out. Only the time in which a read is blocked counts, so a slow handler is not
  * penalized. There is one timer for each body instead of one for each read. One thread reads.
  */
-final class IdleTimeoutInputStream extends InputStream {
+final class IdleTimeoutInputStream extends BulkInputStream {
     private final InputStream in;
-    private final long limitNanos;
-    private final String limitText;
-    private final Scheduler timers;
-    private final Consumer<TimeoutException> cut;
-    /** Checks for a blocked read; null if no check is scheduled. */
-    private Scheduler.@Nullable Task timer;
-
-    /** When the current read began, in nanoseconds. */
-    private long since;
-
-    private boolean waiting;
-    private boolean ended;
-    private boolean expired;
+    private final IdleTimeout timeout;
+    private volatile boolean waiting;
+    private volatile boolean ended;
+    private volatile @Nullable String failure;
 
     /**
      * Wraps a body.
@@ -51,31 +42,41 @@ final class IdleTimeoutInputStream extends InputStream {
      * @param cut must make the blocked read fail; called on a thread of {@code timers}
      */
     IdleTimeoutInputStream(InputStream body, Duration limit, Scheduler timers, Consumer<TimeoutException> cut) {
-        this.in = body;
-        this.limitNanos = limit.toNanos();
-        this.limitText = GoDuration.format(limit);
-        this.timers = timers;
-        this.cut = cut;
-    }
+        in = body;
+        timeout = new IdleTimeout(timers) {
+            @Override
+            protected void onIdleExpired(TimeoutException expired) {
+                // A read may have begun since the time was measured.
+                if (waiting && getIdleFor() >= getIdleTimeout()) {
+                    ended = true;
+                    failure = "no data of the request body was received for " + GoDuration.format(limit);
+                    cut.accept(new TimeoutException(failure));
+                }
+            }
 
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            @Override
+            public boolean isOpen() {
+                return !ended;
+            }
+        };
+        timeout.setIdleTimeout(limit.toMillis());
     }
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
-        begin();
-        boolean isEnd = true;
+        timeout.notIdle();
+        waiting = true;
         try {
             int size = in.read(target, offset, length);
-            isEnd = size < 0;
+            if (size < 0) {
+                cancelTimer();
+            }
             return size;
         } catch (IOException e) {
-            throw isExpired() ? new IOException(reason(), e) : e;
+            cancelTimer();
+            throw failure == null ? e : new IOException(failure, e);
         } finally {
-            end(isEnd);
+            waiting = false;
         }
     }
 
@@ -86,56 +87,13 @@ final class IdleTimeoutInputStream extends InputStream {
 
     @Override
     public void close() throws IOException {
-        end(true);
+        cancelTimer();
         in.close();
     }
 
-    /** Cancels the timer because the request has ended, whether or not its body was read. Thread-safe. */
-    synchronized void cancelTimer() {
+    /** Lets go of the timer, which would otherwise keep the request in memory. */
+    void cancelTimer() {
         ended = true;
-        Scheduler.Task last = timer;
-        timer = null;
-        if (last != null) {
-            last.cancel();
-        }
-    }
-
-    private synchronized void begin() {
-        since = NanoTime.now();
-        waiting = true;
-        if (timer == null && !ended) {
-            timer = timers.schedule(this::checkTimeout, limitNanos, TimeUnit.NANOSECONDS);
-        }
-    }
-
-    private synchronized void end(boolean isEnd) {
-        waiting = false;
-        if (isEnd) {
-            cancelTimer();
-        }
-    }
-
-    private synchronized boolean isExpired() {
-        return expired;
-    }
-
-    private String reason() {
-        return "no data of the request body was received for " + limitText;
-    }
-
-    private void checkTimeout() {
-        synchronized (this) {
-            if (ended) {
-                return;
-            }
-            long left = waiting ? limitNanos - NanoTime.since(since) : limitNanos;
-            if (left > 0) {
-                timer = timers.schedule(this::checkTimeout, left, TimeUnit.NANOSECONDS);
-                return;
-            }
-            expired = true;
-            ended = true;
-        }
-        cut.accept(new TimeoutException(reason()));
+        timeout.onClose();
     }
 }

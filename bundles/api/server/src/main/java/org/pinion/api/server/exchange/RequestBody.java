@@ -27,6 +27,7 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BulkInputStream;
 
 /**
  * The body of a request. Its handler reads it, on one thread at a time, until the server discards the rest. Every later read fails, so
@@ -99,18 +100,12 @@ final class RequestBody {
     }
 
     /** Not a {@code FilterInputStream}, whose {@code skip} would bypass the guard and the count. */
-    private final class TrackedInput extends InputStream {
+    private final class TrackedInput extends BulkInputStream {
         private final InputStream in = Content.Source.asInputStream(source);
         private final UploadProgress upload;
 
         TrackedInput(UploadProgress upload) {
             this.upload = upload;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

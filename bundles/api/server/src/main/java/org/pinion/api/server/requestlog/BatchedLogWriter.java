@@ -13,9 +13,9 @@
  */
 package org.pinion.api.server.requestlog;
 
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.util.DateCache;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +38,7 @@ final class BatchedLogWriter {
     private final Logger toConsole = LoggerFactory.getLogger("org.pinion.lines.console");
 
     private final Logger toFile = LoggerFactory.getLogger("org.pinion.lines.file");
-    private final ZoneId zone = ZoneId.systemDefault();
-    private final TimestampCache seconds = new TimestampCache(
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss").withZone(zone));
-    private final TimestampCache offsets =
-            new TimestampCache(DateTimeFormatter.ofPattern("XXX").withZone(zone));
+    private final DateCache times = new DateCache("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
     private final String logger;
     private final StringBuilder console = new StringBuilder();
     private final StringBuilder file = new StringBuilder();
@@ -94,10 +90,7 @@ final class BatchedLogWriter {
     }
 
     private StringBuilder start(StringBuilder to, long millis) {
-        long second = Math.floorDiv(millis, 1000L);
-        String rest = String.valueOf(1000 + Math.floorMod(millis, 1000L));
-        to.append(seconds.of(second)).append('.').append(rest, 1, 4);
-        return to.append(offsets.of(second)).append("\tINFO\t");
+        return to.append(times.format(millis)).append("\tINFO\t");
     }
 
     private void write() {

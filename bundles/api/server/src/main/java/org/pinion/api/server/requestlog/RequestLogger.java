@@ -22,8 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -32,6 +30,7 @@ import java.util.function.Supplier;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.DateCache;
 import org.eclipse.jetty.util.NanoTime;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -48,9 +47,7 @@ public final class RequestLogger implements AutoCloseable {
     /** A request attribute: the request logger of a guest API, which replaces that of the server. */
     public static final String ATTRIBUTE = RequestLogger.class.getName();
 
-    private static final TimestampCache TIME =
-            new TimestampCache(DateTimeFormatter.ofPattern("dd/MMM/yyyy:HH:mm:ss Z", Locale.ENGLISH)
-                    .withZone(ZoneId.systemDefault()));
+    private static final DateCache TIME = new DateCache("dd/MMM/yyyy:HH:mm:ss Z", Locale.ENGLISH);
 
     /** Longer targets are truncated; a request line can list thousands of CIDs. */
     private static final int MAX_TARGET_CHARS = 8192;
@@ -119,7 +116,7 @@ public final class RequestLogger implements AutoCloseable {
             return;
         }
         String line = remote(request) + " - - ["
-                + TIME.of(Math.floorDiv(Request.getTimeStamp(request), 1000L)) + "] \"" + request.getMethod() + ' '
+                + TIME.format(Request.getTimeStamp(request)) + "] \"" + request.getMethod() + ' '
                 + target(request.getHttpURI().getPathQuery()) + ' '
                 + request.getConnectionMetaData().getHttpVersion().asString() + "\" " + response.getStatus() + ' '
                 + Response.getContentBytesWritten(response);

@@ -98,7 +98,10 @@ class IdleTimeoutInputStreamTest {
         AtomicInteger cuts = new AtomicInteger();
         HandDrivenTimers hand = new HandDrivenTimers();
         try (IdleTimeoutInputStream body = new IdleTimeoutInputStream(
-                new ByteArrayInputStream(new byte[100]), Duration.ZERO, hand, reason -> cuts.incrementAndGet())) {
+                new ByteArrayInputStream(new byte[100]),
+                Duration.ofMillis(1),
+                hand,
+                reason -> cuts.incrementAndGet())) {
             assertThat(body.read()).isZero();
             Runnable late = hand.tasks.element();
             assertThat(body.readAllBytes()).hasSize(99);
