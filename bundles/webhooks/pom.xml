@@ -34,10 +34,6 @@
       <artifactId>org.pinion.common</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.access.keyring</artifactId>
       <version>${project.version}</version>

@@ -46,10 +46,6 @@
       <artifactId>org.pinion.api.common</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.api.server</artifactId>
       <version>${project.version}</version>

@@ -30,6 +30,10 @@
       <artifactId>org.pinion.api.common</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>

@@ -39,6 +39,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.api.server</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

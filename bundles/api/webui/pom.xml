@@ -26,8 +26,8 @@
       <artifactId>org.pinion.toolkit</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>

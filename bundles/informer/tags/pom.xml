@@ -26,6 +26,10 @@
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
       <scope>provided</scope>

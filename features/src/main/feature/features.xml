@@ -132,6 +132,7 @@
     <feature>pinion-jackson</feature>
     <bundle start-level="40" dependency="true">mvn:com.fasterxml.jackson.core/jackson-annotations/${jackson.annotations.version}</bundle>
     <bundle start-level="40" dependency="true">mvn:com.fasterxml.jackson.core/jackson-databind/${jackson.version}</bundle>
+    <bundle start-level="40" dependency="true">mvn:com.fasterxml.jackson.jr/jackson-jr-objects/${jackson.version}</bundle>
     <bundle start-level="50">mvn:org.pinion/org.pinion.json/${project.version}</bundle>
   </feature>
   <feature name="pinion-toolkit" description="Jobs, tables, queries and guards, on which features are built" version="${project.version}">
@@ -272,7 +273,7 @@
   </feature>
   <feature name="pinion-informer-tags" description="Informer that reports the peer's tags, such as its region" version="${project.version}">
     <feature>pinion-contracts</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-json</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.informer.tags/${project.version}</bundle>
   </feature>
   <feature name="pinion-allocator-balanced" description="Allocator that spreads replicas across tags and ranks peers by their metrics" version="${project.version}">
@@ -372,7 +373,7 @@
   <feature name="pinion-access-users" description="Users and their tokens" version="${project.version}">
     <details>Also uses, if installed: pinion-access-remote, pinion-api-restapi, pinion-claims, pinion-maintenance-sizes</details>
     <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-json</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.access.users/${project.version}</bundle>
   </feature>
   <feature name="pinion-access-oidc" description="Authentication with the tokens of an OpenID Connect issuer" version="${project.version}">
@@ -415,7 +416,7 @@
   </feature>
   <feature name="pinion-webhooks" description="Signed webhooks for pins and problems" version="${project.version}">
     <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-json</feature>
     <feature>pinion-access-keyring</feature>
     <bundle start-level="78">mvn:org.pinion/org.pinion.webhooks/${project.version}</bundle>
   </feature>
@@ -522,7 +523,7 @@
   <feature name="pinion-api-common" description="The library that the HTTP APIs share" version="${project.version}">
     <details>Also uses, if installed: pinion-access-requests, pinion-names-resolver</details>
     <feature>pinion-contracts</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-json</feature>
     <feature>pinion-toolkit</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.common/${project.version}</bundle>
   </feature>

@@ -14,121 +14,101 @@
 package org.pinion.client;
 
 import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.ClusterResponses.ErrorResponse;
+import org.pinion.spi.Alert;
+import org.pinion.spi.Metric;
 import org.pinion.spi.Pin;
-import org.pinion.spi.cluster.PinsetImport;
-import org.pinion.spi.cluster.SettingDifference;
-import org.pinion.spi.config.FollowerTemplate;
-import org.pinion.spi.owner.NotRestored;
+import org.pinion.spi.RepoGc;
 
-/** Reads what is in answers of all kinds. */
+/** Reads the responses whose JSON is not simply one record. */
 final class ApiRecords {
-    private ApiRecords() {}
 
-    static <T> T required(@Nullable T value, String what) throws IOException {
-        if (value == null) {
-            throw new IOException("answer lacks " + what);
-        }
-        return value;
-    }
+    private static final int MAX_REMOVED = 200_000;
+
+    /** One line of the response to many pins or unpins. */
+    private record BulkLine(long line, Optional<Cid> cid, Optional<Pin> pin, Optional<ErrorResponse> error) {}
+
+    private ApiRecords() {}
 
     /** An error object; null if the document is none. */
     static @Nullable ApiException error(JsonIn in) throws IOException {
-        JsonFields fields = new JsonFields(in);
-        Supplier<Long> code = fields.number("code");
-        Supplier<String> message = fields.text("message");
-        fields.read();
-        int status = code.get().intValue();
-        return status == 0 ? null : new ApiException(status, message.get());
+        return failure(in.read(ErrorResponse.class));
     }
 
-    /** One line of the answer to many pins or unpins. */
+    static @Nullable ApiException failure(ErrorResponse error) {
+        return error.code() == 0 ? null : new ApiException(error.code(), error.message());
+    }
+
     static BulkResult result(JsonIn in) throws IOException {
-        var it = new Object() {
-            long line;
-
-            @Nullable
-            Cid cid;
-
-            @Nullable
-            Pin pin;
-
-            @Nullable
-            ApiException error;
-        };
-        in.object(field -> {
-            switch (field) {
-                case "line" -> it.line = in.number();
-                case "cid" -> it.cid = in.cid();
-                case "pin" -> it.pin = PinRecords.pin(in);
-                case "error" -> it.error = error(in);
-                default -> {}
-            }
-        });
-        return new BulkResult(it.line, it.cid, it.pin, it.error);
-    }
-
-    static PinsetImport.Progress imported(JsonIn in) throws IOException {
-        JsonFields fields = new JsonFields(in);
-        Supplier<Long> added = fields.number("added");
-        Supplier<Long> changed = fields.number("changed");
-        Supplier<Long> unchanged = fields.number("unchanged");
-        Supplier<Long> removed = fields.number("removed");
-        Supplier<Long> expired = fields.number("expired");
-        Supplier<Long> leftOut = fields.number("left_out");
-        Supplier<List<String>> reasons = fields.list("reasons", in::text);
-        Supplier<List<NotRestored>> notRestored = fields.list("not_restored", () -> notRestored(in));
-        Supplier<Boolean> done = fields.bool("done");
-        fields.read();
-        return new PinsetImport.Progress(
-                added.get(),
-                changed.get(),
-                unchanged.get(),
-                removed.get(),
-                expired.get(),
-                leftOut.get(),
-                reasons.get(),
-                done.get(),
-                notRestored.get());
-    }
-
-    private static NotRestored notRestored(JsonIn in) throws IOException {
-        JsonFields fields = new JsonFields(in);
-        Supplier<String> label = fields.text("label");
-        Supplier<String> reason = fields.text("reason");
-        Supplier<Boolean> isUpToRecords = fields.bool("up_to_records");
-        fields.read();
-        return new NotRestored(label.get(), reason.get(), isUpToRecords.get());
-    }
-
-    static SettingDifference difference(JsonIn in) throws IOException {
-        JsonFields fields = new JsonFields(in);
-        Supplier<String> key = fields.text("key");
-        Supplier<String> here = fields.text("here");
-        Supplier<String> there = fields.text("there");
-        fields.read();
-        return new SettingDifference(key.get(), here.get(), there.get());
-    }
-
-    static FollowerTemplate followerTemplate(JsonIn in) throws IOException {
-        JsonFields fields = new JsonFields(in);
-        Supplier<@Nullable String> json = fields.optional("template", in::text);
-        Supplier<List<String>> warnings = fields.list("warnings", in::text);
-        fields.read();
-        return new FollowerTemplate(required(json.get(), "template"), warnings.get());
+        BulkLine it = in.read(BulkLine.class);
+        return new BulkResult(
+                it.line,
+                it.cid.orElse(null),
+                it.pin.orElse(null),
+                it.error.map(ApiRecords::failure).orElse(null));
     }
 
     /** The only field that is asked for. */
     static String field(JsonIn in, String wanted) throws IOException {
         String[] found = {""};
-        in.object(name -> found[0] = name.equals(wanted) ? in.text() : found[0]);
+        in.object(name -> found[0] = name.equalsIgnoreCase(wanted) ? in.text() : found[0]);
         return found[0];
     }
 
     static List<String> strings(JsonIn in) throws IOException {
         return in.list(in::text);
+    }
+
+    static Alert alert(JsonIn in) throws IOException {
+        Instant[] triggered = {Instant.EPOCH};
+        Metric metric = in.read(Metric.class, key -> {
+            if (key.equals("triggered_at")) {
+                triggered[0] = Objects.requireNonNullElse(in.time(), Instant.EPOCH);
+            }
+        });
+        return new Alert(metric, triggered[0]);
+    }
+
+    static SortedMap<String, Bandwidth> bandwidth(JsonIn in) throws IOException {
+        SortedMap<String, Bandwidth> all = new TreeMap<>();
+        in.object(protocol -> all.put(protocol, in.read(Bandwidth.class)));
+        return all;
+    }
+
+    static List<RepoGc> collected(JsonIn in) throws IOException {
+        List<RepoGc> all = new ArrayList<>();
+        int[] count = {0};
+        in.object(key -> {
+            if (key.equalsIgnoreCase("peer_map")) {
+                in.object(peer -> all.add(repoGc(in, count)));
+            }
+        });
+        return all.stream().sorted(Comparator.comparing(RepoGc::peer)).toList();
+    }
+
+    /** The collection is done, however long its list is: what is too much is counted. */
+    private static RepoGc repoGc(JsonIn in, int[] count) throws IOException {
+        int before = count[0];
+        List<RepoGc.Removed> keys = new ArrayList<>();
+        RepoGc rest = in.read(RepoGc.class, key -> {
+            if (key.equals("keys")) {
+                keys.addAll(in.list(() -> ++count[0] > MAX_REMOVED ? null : in.read(RepoGc.Removed.class)));
+            }
+        });
+        int unnamed = count[0] - before - keys.size();
+        if (unnamed > 0) {
+            keys.add(new RepoGc.Removed(null, unnamed + " more results, too many to be listed"));
+        }
+        return new RepoGc(rest.peer(), rest.peername(), keys, rest.error(), rest.more());
     }
 }

@@ -123,7 +123,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
 
     /** The peer that answers. */
     public PeerInfo id() {
-        return http.one("GET", "/id", PeerRecords::peer);
+        return http.one("GET", "/id", in -> in.read(PeerInfo.class));
     }
 
     /** Its version. */
@@ -156,7 +156,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
 
     /** All peers, as they answer; those that could not be reached come last, with an error. */
     public Cursor<PeerInfo> peers() {
-        return http.stream("GET", "/peers", PeerRecords::peer);
+        return http.stream("GET", "/peers", in -> in.read(PeerInfo.class));
     }
 
     /** All peers, as they come. */
@@ -167,7 +167,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
     /** Lets a peer in. */
     public PeerInfo addPeer(PeerId peer) {
         byte[] body = ("{\"peer_id\":\"" + peer + "\"}").getBytes(StandardCharsets.UTF_8);
-        return http.post("/peers", body, PeerRecords::peer);
+        return http.post("/peers", body, in -> in.read(PeerInfo.class));
     }
 
     /** Ends a peer's membership. */
@@ -194,13 +194,14 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
                 "DELETE",
                 "/peers/" + encode(idOrName).replace("+", "%20") + "?progress=true&force=" + force
                         + (keepSecrets ? "&keep-secrets=true" : ""),
-                PeerRecords::removal);
+                in -> in.read(PeerRemoval.Progress.class));
     }
 
     /** What differs between the settings of the contacted peer and another's, and should not. Pinion only. */
     public List<SettingDifference> compareSettings(PeerId peer) {
         List<SettingDifference> all = new ArrayList<>();
-        http.stream("GET", "/config/diff/" + peer, ApiRecords::difference).forEach(all::add);
+        http.stream("GET", "/config/diff/" + peer, in -> in.read(SettingDifference.class))
+                .forEach(all::add);
         return all;
     }
 
@@ -209,7 +210,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
      * and when everybody is trusted.
      */
     public FollowerTemplate followerTemplate() {
-        return http.postDirect("/config/follower-template", ApiRecords::followerTemplate);
+        return http.postDirect("/config/follower-template", in -> in.read(FollowerTemplate.class));
     }
 
     /**
@@ -320,7 +321,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
     public Cursor<PinsetImport.Progress> importState(InputStream pins, PinsetImport.Wishes wishes) {
         String target =
                 "/state?replace=" + wishes.replace() + "&partial=" + wishes.partial() + "&dry-run=" + wishes.dryRun();
-        return http.upload(target, new TextUpload(pins), Runnable::run, ApiRecords::imported);
+        return http.upload(target, new TextUpload(pins), Runnable::run, in -> in.read(PinsetImport.Progress.class));
     }
 
     /**
@@ -363,7 +364,8 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
 
     /** Compacts the history that the peer stores. Pinion under CRDT only. */
     public HistoryReport compactState(boolean dryRun, boolean force) {
-        return http.one("POST", "/state/compact?dry-run=" + dryRun + "&force=" + force, NodeRecords::compacted);
+        return http.one(
+                "POST", "/state/compact?dry-run=" + dryRun + "&force=" + force, in -> in.read(HistoryReport.class));
     }
 
     /**
@@ -468,7 +470,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
     /** Valid metrics of a name. */
     public List<Metric> metrics(String name) {
         List<Metric> all = new ArrayList<>();
-        http.stream("GET", "/monitor/metrics/" + encode(name).replace("+", "%20"), PeerRecords::metric)
+        http.stream("GET", "/monitor/metrics/" + encode(name).replace("+", "%20"), in -> in.read(Metric.class))
                 .forEach(all::add);
         return all;
     }
@@ -476,38 +478,38 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
     /** Alerts, newest first. */
     public List<Alert> alerts() {
         List<Alert> all = new ArrayList<>();
-        http.stream("GET", "/health/alerts", PeerRecords::alert).forEach(all::add);
+        http.stream("GET", "/health/alerts", ApiRecords::alert).forEach(all::add);
         return all;
     }
 
     /** What went over the cluster's network so far, by protocol. */
     public SortedMap<String, Bandwidth> bandwidth() {
-        return http.one("GET", "/health/bandwidth", NodeRecords::bandwidth);
+        return http.one("GET", "/health/bandwidth", ApiRecords::bandwidth);
     }
 
     /** Whether the peer is ready, and what it lacks. Pinion only. */
     public Readiness readiness() {
-        return http.one("GET", "/health/components", NodeRecords::readiness);
+        return http.one("GET", "/health/components", in -> in.read(Readiness.class));
     }
 
     /** Who leads and how every member stands. Pinion under raft only. */
     public QuorumState quorum() {
-        return http.one("GET", "/health/raft", NodeRecords::quorum);
+        return http.one("GET", "/health/raft", in -> in.read(QuorumState.class));
     }
 
     /** The present and the resolved problems of all peers. Pinion only. */
     public ClusterTroubles troubles() {
-        return http.one("GET", "/health/cluster", NodeRecords::troubles);
+        return http.one("GET", "/health/cluster", in -> in.read(ClusterTroubles.class));
     }
 
     /** Who is connected to whom. */
     public ConnectGraph graph() {
-        return http.one("GET", "/health/graph", PeerRecords::graph);
+        return http.one("GET", "/health/graph", in -> in.read(ConnectGraph.class));
     }
 
     /** Collects garbage on the IPFS nodes. */
     public List<RepoGc> collectGarbage(boolean local) {
-        return http.one("POST", "/ipfs/gc?local=" + local, NodeRecords::collected);
+        return http.one("POST", "/ipfs/gc?local=" + local, ApiRecords::collected);
     }
 
     /** Whether the peer is ready; false also when it cannot be reached. Peers of the reference are when they answer. */

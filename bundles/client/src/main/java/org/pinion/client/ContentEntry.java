@@ -17,9 +17,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.pinion.ipld.dag.unixfs.FileAttributes;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.multiformats.Cid;
@@ -59,28 +57,30 @@ public record ContentEntry(String name, Cid cid, Type type, long size, String li
         }
     }
 
+    private record Line(
+            String name,
+            Cid cid,
+            String type,
+            long size,
+            String target,
+            Optional<Long> mode,
+            Optional<Instant> mtime) {}
+
     static ContentEntry read(JsonIn in) throws IOException {
-        JsonFields fields = new JsonFields(in);
-        Supplier<String> name = fields.text("name");
-        Supplier<@Nullable Cid> cid = fields.optional("cid", in::cid);
-        Supplier<String> type = fields.text("type");
-        Supplier<Long> size = fields.number("size");
-        Supplier<String> target = fields.text("target");
-        Supplier<@Nullable Long> mode = fields.optional("mode", in::number);
-        Supplier<String> mtime = fields.text("mtime");
-        fields.read();
-        Instant modified = mtime.get().isEmpty() ? null : Instant.parse(mtime.get());
+        Line line = in.read(Line.class);
+        Type type = Arrays.stream(Type.values())
+                .filter(known -> known.text().equals(line.type))
+                .findFirst()
+                .orElse(Type.OTHER);
+        UnixFsNode.Mtime modified = line.mtime
+                .map(time -> new UnixFsNode.Mtime(time.getEpochSecond(), time.getNano()))
+                .orElse(null);
         return new ContentEntry(
-                name.get(),
-                ApiRecords.required(cid.get(), "a CID"),
-                Arrays.stream(Type.values())
-                        .filter(known -> known.text().equals(type.get()))
-                        .findFirst()
-                        .orElse(Type.OTHER),
-                size.get(),
-                target.get(),
-                new FileAttributes(
-                        Objects.requireNonNullElse(mode.get(), UnixFsNode.ABSENT),
-                        modified == null ? null : new UnixFsNode.Mtime(modified.getEpochSecond(), modified.getNano())));
+                line.name,
+                line.cid,
+                type,
+                line.size,
+                line.target,
+                new FileAttributes(line.mode.orElse(UnixFsNode.ABSENT), modified));
     }
 }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -96,49 +97,40 @@ public final class EventStream implements Cursor<ClusterEvent> {
         if (!json.next()) {
             throw new IOException("event without data");
         }
-        var it = new Object() {
-            @Nullable
-            Instant at;
-
-            @Nullable
-            Pin pin;
-
-            @Nullable
-            PeerId peer;
-
-            @Nullable
-            Alert alert;
-
-            @Nullable
-            Cid cid;
-
-            TrackerStatus status = TrackerStatus.UNDEFINED;
-            String error = "";
-            int attempts;
-            String reason = "";
-            String message = "";
-        };
-        json.object(field -> {
-            // the fields of a bundle's own event may have the names of ours, with other types
-            switch (type.indexOf('.') < 0 || field.equals("at") || field.equals("message") ? field : "") {
-                case "at" -> it.at = json.time();
-                case "pin" -> it.pin = PinRecords.pin(json);
-                case "peer" -> it.peer = json.peer();
-                case "alert" -> it.alert = PeerRecords.alert(json);
-                case "cid" -> it.cid = json.cid();
-                case "status" -> it.status = TrackerStatus.ofText(json.text());
-                case "error" -> it.error = json.text();
-                case "attempt_count" -> it.attempts = (int) json.number();
-                case "message" -> it.message = json.text();
-                case "reason" -> it.reason = json.text();
-                default -> {}
-            }
-        });
-        Cid cid = it.cid;
-        ClusterEvent.StatusChange status =
-                cid == null ? null : new ClusterEvent.StatusChange(cid, it.status, it.error, it.attempts);
-        return new ClusterEvent(lastId, type, it.at, it.pin, it.peer, status, it.alert, it.reason, it.message);
+        // The fields of a bundle's own event may have the names of ours, with other types.
+        if (type.indexOf('.') >= 0) {
+            Notice it = json.read(Notice.class);
+            return new ClusterEvent(lastId, type, it.at.orElse(null), null, null, null, null, "", it.message);
+        }
+        Data it = json.read(Data.class);
+        ClusterEvent.StatusChange status = it.cid
+                .map(cid -> new ClusterEvent.StatusChange(cid, it.status, it.error, it.attemptCount))
+                .orElse(null);
+        return new ClusterEvent(
+                lastId,
+                type,
+                it.at.orElse(null),
+                it.pin.orElse(null),
+                it.peer.orElse(null),
+                status,
+                it.alert.orElse(null),
+                it.reason,
+                it.message);
     }
+
+    private record Notice(Optional<Instant> at, String message) {}
+
+    private record Data(
+            Optional<Instant> at,
+            Optional<Pin> pin,
+            Optional<PeerId> peer,
+            Optional<Alert> alert,
+            Optional<Cid> cid,
+            TrackerStatus status,
+            String error,
+            int attemptCount,
+            String reason,
+            String message) {}
 
     private @Nullable String line() throws IOException {
         exchange.allow(SILENCE);

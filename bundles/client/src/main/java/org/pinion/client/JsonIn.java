@@ -13,20 +13,22 @@
  */
 package org.pinion.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -34,59 +36,43 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.JsonTreeReader;
+import org.pinion.json.ConversionCache;
+import org.pinion.json.JsonSequence;
 import org.pinion.json.PinJsonReader;
+import org.pinion.json.PlainJson;
+import org.pinion.json.RecordShape;
 import org.pinion.json.Rfc3339;
 import org.pinion.json.document.Documents;
+import org.pinion.spi.Alert;
+import org.pinion.spi.IpfsId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.spi.TrackerStatus;
 
 /**
- * Pulls values of the API's types out of JSON. Keys are compared without case and unknown ones are skipped, as in the
- * reference; null stands for the empty value of every type. For one thread.
+ * Reads the documents of a response as records, by their {@link RecordShape}. As in Go, keys match in any case and unknown ones are
+ * skipped. A field that is missing or has another type is empty. A CID, a peer ID, a time or a record has no empty value, so it is
+ * required unless its shape says otherwise or its component is an {@link Optional}. For one thread.
  */
 final class JsonIn {
-    private static final JsonFactory JSON = new JsonFactory();
+
     private static final long MAX_DOCUMENT_BYTES = 64 << 20;
+    private static final Field NO_OTHERS = key -> {};
 
-    private static final int MAX_REMEMBERED = 4096;
-
-    private final Limit limit;
+    private final JsonSequence documents;
     private final JsonParser parser;
     private final Offsets offsets;
     private final PinJsonReader pins;
+
     // lists repeat the same few peers and addresses in every row
-    private final Map<String, PeerId> peers = new HashMap<>();
-    private final Map<String, Multiaddr> addresses = new HashMap<>();
+    private final ConversionCache<String, PeerId> peers = new ConversionCache<>(PeerId::parse);
+    private final ConversionCache<String, Multiaddr> addresses = new ConversionCache<>(Multiaddr::parse);
 
     JsonIn(InputStream in, Offsets offsets) throws IOException {
-        this.limit = new Limit(in);
-        this.parser = JSON.createParser(limit);
+        this.documents = new JsonSequence(in, MAX_DOCUMENT_BYTES);
+        this.parser = documents.parser();
         this.offsets = offsets;
         this.pins = new PinJsonReader(PinType.DATA, -1, offsets::saw);
-    }
-
-    /** Bounds what one document may take, as it is built up in memory. */
-    private static final class Limit extends FilterInputStream {
-        private long left = MAX_DOCUMENT_BYTES;
-
-        Limit(InputStream in) {
-            super(in);
-        }
-
-        void clear() {
-            left = MAX_DOCUMENT_BYTES;
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) throws IOException {
-            int size = super.read(target, offset, length);
-            left -= Math.max(0, size);
-            if (left < 0) {
-                throw new IOException("a single document has more than " + MAX_DOCUMENT_BYTES + " bytes");
-            }
-            return size;
-        }
     }
 
     /** Takes a field of an object; the parser stands at its value. */
@@ -106,8 +92,7 @@ final class JsonIn {
      * @return false at the end
      */
     boolean next() throws IOException {
-        limit.clear();
-        JsonToken token = parser.nextToken();
+        JsonToken token = documents.next();
         while (token == JsonToken.START_ARRAY || token == JsonToken.END_ARRAY) {
             token = parser.nextToken();
         }
@@ -117,76 +102,171 @@ final class JsonIn {
 
     /** Moves to a document that is an array. */
     void nextArray() throws IOException {
-        limit.clear();
-        parser.nextToken();
+        documents.next();
         offsets.clear();
     }
 
-    /** Reads an object whose keys are data, at the current token. */
-    void exactObject(Field field) throws IOException {
-        object(field, false);
+    /** Reads the object at the current token as a record. */
+    <T extends Record> T read(Class<T> type) throws IOException {
+        return read(type, NO_OTHERS);
     }
 
-    /** Reads an object at the current token; null is an object without fields. */
+    /** The same, and first offers the fields of all its records to {@code others}, with their keys in lower case. */
+    <T extends Record> T read(Class<T> type, Field others) throws IOException {
+        return type.cast(record(type, others));
+    }
+
+    private Object record(Class<?> type, Field others) throws IOException {
+        RecordShape shape = RecordShape.of(type);
+        List<RecordShape.Field> fields = shape.fields();
+        @Nullable Object[] values = new Object[fields.size()];
+        object(exact -> {
+            String key = exact.toLowerCase(Locale.ROOT);
+            others.read(key);
+            for (int i = 0; i < values.length; i++) {
+                if (fields.get(i).key().equals(key)) {
+                    values[i] = value(fields.get(i).type(), others);
+                    break;
+                }
+            }
+        });
+        for (int i = 0; i < values.length; i++) {
+            RecordShape.Field field = fields.get(i);
+            // At the end of the object, every type reads as its empty value.
+            values[i] = values[i] == null ? value(field.type(), others) : values[i];
+            if (values[i] == null && !field.nullable() && !field.optional()) {
+                throw invalid("the field " + field.key() + " is missing", null);
+            }
+        }
+        try {
+            return shape.constructor().newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            throw invalid(
+                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
+        }
+    }
+
+    private @Nullable Object value(Type type, Field others) throws IOException {
+        if (type instanceof ParameterizedType generic) {
+            return container(generic.getRawType(), generic.getActualTypeArguments(), others);
+        } else if (type == String.class) {
+            return text();
+        } else if (type == long.class || type == Long.class) {
+            return number();
+        } else if (type == int.class) {
+            return (int) number();
+        } else if (type == boolean.class || type == Boolean.class) {
+            return bool();
+        } else if (type == double.class) {
+            return parser.getValueAsDouble();
+        } else if (type == TrackerStatus.class) {
+            return TrackerStatus.ofText(text());
+        } else if (type == PeerId.class) {
+            return parsed(text(), peers::get);
+        } else if (type == Multiaddr.class) {
+            return parsed(text(), addresses::get);
+        } else if (type == Cid.class) {
+            return parsed(parser.isExpectedStartObjectToken() ? ApiRecords.field(this, "/") : text(), Cid::parse);
+        } else if (type == Instant.class) {
+            return time();
+        } else if (!parser.isExpectedStartObjectToken()) {
+            return null;
+        } else if (type == Pin.class) {
+            return pin(null);
+        } else if (type == Alert.class) {
+            return ApiRecords.alert(this);
+        }
+        Object record = record((Class<?>) type, others);
+        // Go writes an empty object for a node that was not asked.
+        return record instanceof IpfsId node
+                        && node.id() == null
+                        && node.error().isEmpty()
+                ? null
+                : record;
+    }
+
+    private Object container(Type kind, Type[] arguments, Field others) throws IOException {
+        if (kind == Optional.class) {
+            boolean isAbsent = isNull() || parser.currentToken().isStructEnd();
+            return Optional.ofNullable(isAbsent ? null : value(arguments[0], others));
+        } else if (kind == List.class) {
+            return list(() -> value(arguments[0], others));
+        }
+        Map<Object, Object> all = kind == SortedMap.class ? new TreeMap<>() : new LinkedHashMap<>();
+        if (parser.isExpectedStartObjectToken()) {
+            object(name -> {
+                Object key = arguments[0] == PeerId.class ? parsed(name, peers::get) : name;
+                Object value = value(arguments[1], others);
+                if (key != null && value != null) {
+                    all.put(key, value);
+                }
+            });
+        }
+        return all;
+    }
+
+    /** Offers each field of the object at the current token, and skips what is not read; null is an object without fields. */
     void object(Field field) throws IOException {
-        object(field, true);
-    }
-
-    private void object(Field field, boolean anyCase) throws IOException {
-        if (parser.currentToken() == JsonToken.VALUE_NULL) {
+        if (isNull()) {
             return;
         }
-        if (parser.currentToken() != JsonToken.START_OBJECT) {
-            throw new IOException("expected a JSON object in the answer, found " + parser.currentToken());
+        if (!parser.isExpectedStartObjectToken()) {
+            throw invalid("expected a JSON object, found " + parser.currentToken(), null);
         }
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String key = parser.currentName();
-            String name = anyCase ? key.toLowerCase(Locale.ROOT) : key;
-            JsonToken value = parser.nextToken();
-            field.read(name);
-            if (parser.currentToken() == value && (value == JsonToken.START_OBJECT || value == JsonToken.START_ARRAY)) {
-                parser.skipChildren();
-            }
+        for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
+            parser.nextToken();
+            field.read(key);
+            parser.skipChildren();
         }
     }
 
     <T> List<T> list(Value<T> item) throws IOException {
         List<T> all = new ArrayList<>();
-        if (parser.currentToken() == JsonToken.START_ARRAY) {
+        if (parser.isExpectedStartArrayToken()) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 T value = item.read();
                 if (value != null) {
                     all.add(value);
                 }
+                parser.skipChildren();
             }
         }
         return all;
     }
 
+    /** The key of the object in which the current scalar stands. */
+    String parentKey() {
+        return parser.getParsingContext().getParent().getCurrentName();
+    }
+
     String text() throws IOException {
-        return parser.currentToken() == JsonToken.VALUE_STRING ? parser.getText() : "";
+        return parser.hasToken(JsonToken.VALUE_STRING) ? parser.getText() : "";
     }
 
     long number() throws IOException {
-        JsonToken token = parser.currentToken();
-        return token == JsonToken.VALUE_NUMBER_INT ? parser.getBigIntegerValue().longValue() : 0;
-    }
-
-    double decimal() throws IOException {
-        JsonToken token = parser.currentToken();
-        return token != null && token.isNumeric() ? parser.getDoubleValue() : 0;
+        return parser.hasToken(JsonToken.VALUE_NUMBER_INT)
+                ? parser.getNumberValue().longValue()
+                : 0;
     }
 
     boolean isNull() {
-        return parser.currentToken() == JsonToken.VALUE_NULL;
+        return parser.hasToken(JsonToken.VALUE_NULL);
     }
 
     boolean bool() {
-        return parser.currentToken() == JsonToken.VALUE_TRUE;
+        return parser.hasToken(JsonToken.VALUE_TRUE);
     }
 
-    Pin pin() throws IOException {
-        return pin(null);
+    /** A time; the unset time is null. */
+    @Nullable
+    Instant time() throws IOException {
+        String text = text();
+        OffsetDateTime time = text.equals(Rfc3339.UNSET) ? null : parsed(text, OffsetDateTime::parse);
+        if (time == null) {
+            return null;
+        }
+        offsets.saw(time);
+        return time.toInstant();
     }
 
     /** Reads a pin, and first offers each field that is not null to {@code others}, which may read those that pins do not have. */
@@ -205,109 +285,9 @@ final class JsonIn {
         }
     }
 
-    /** A CID as text, or as the older {@code {"/": text}}. */
-    @Nullable
-    Cid cid() throws IOException {
-        String text = text();
-        if (parser.currentToken() == JsonToken.START_OBJECT) {
-            String[] found = {""};
-            object(name -> found[0] = name.equals("/") ? text() : found[0]);
-            text = found[0];
-        }
-        try {
-            return text.isEmpty() ? null : Cid.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("answer holds " + e.getMessage(), e);
-        }
-    }
-
-    @Nullable
-    PeerId peer() throws IOException {
-        return peer(text());
-    }
-
-    private @Nullable PeerId peer(String text) throws IOException {
-        try {
-            return text.isEmpty() ? null : remembered(peers, text, PeerId::parse);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("answer holds " + e.getMessage(), e);
-        }
-    }
-
-    private static <T> T remembered(Map<String, T> known, String text, Function<String, T> parse) {
-        T value = known.get(text);
-        if (value == null) {
-            value = parse.apply(text);
-            if (known.size() < MAX_REMEMBERED) {
-                known.put(text, value);
-            }
-        }
-        return value;
-    }
-
-    List<PeerId> peers() throws IOException {
-        return list(this::peer);
-    }
-
-    List<Multiaddr> addresses() throws IOException {
-        return list(this::address);
-    }
-
-    Multiaddr address() throws IOException {
-        try {
-            return remembered(addresses, text(), Multiaddr::parse);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("answer holds " + e.getMessage(), e);
-        }
-    }
-
-    SortedMap<String, String> texts() throws IOException {
-        SortedMap<String, String> all = new TreeMap<>();
-        if (parser.currentToken() == JsonToken.START_OBJECT) {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                parser.nextToken();
-                all.put(name, text());
-            }
-        }
-        return all;
-    }
-
-    /** A map whose keys are peers. */
-    <T> SortedMap<PeerId, T> byPeer(Value<T> value) throws IOException {
-        SortedMap<PeerId, T> all = new TreeMap<>();
-        if (parser.currentToken() == JsonToken.START_OBJECT) {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                PeerId peer = peer(parser.currentName());
-                parser.nextToken();
-                @Nullable T read = value.read();
-                if (peer != null && read != null) {
-                    all.put(peer, read);
-                }
-            }
-        }
-        return all;
-    }
-
-    /** A time; the unset time is null. */
-    @Nullable
-    Instant time() throws IOException {
-        String text = text();
-        if (text.isEmpty() || text.equals(Rfc3339.UNSET)) {
-            return null;
-        }
-        try {
-            OffsetDateTime time = OffsetDateTime.parse(text);
-            offsets.saw(time);
-            return time.toInstant();
-        } catch (DateTimeException e) {
-            throw new IOException("answer holds a time that is not RFC 3339: \"" + text + "\"", e);
-        }
-    }
-
     /** The current value as a {@linkplain Documents document}. */
     <T extends Record> T document(Class<T> type) throws IOException {
-        if (!(JsonTreeReader.DEFAULT.read(parser) instanceof Map<?, ?> fields)) {
+        if (!(PlainJson.read(parser) instanceof Map<?, ?> fields)) {
             throw new IOException("the response is not a valid " + type.getSimpleName() + ": it is not a JSON object");
         }
         try {
@@ -315,5 +295,18 @@ final class JsonIn {
         } catch (IllegalArgumentException e) {
             throw new IOException("the response is " + e.getMessage(), e);
         }
+    }
+
+    private <T> @Nullable T parsed(String text, Function<String, T> parse) throws IOException {
+        try {
+            return text.isEmpty() ? null : parse.apply(text);
+        } catch (IllegalArgumentException | DateTimeException e) {
+            throw invalid(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private IOException invalid(String reason, @Nullable Exception cause) {
+        String place = parser.getParsingContext().pathAsPointer().toString();
+        return new IOException(place.isEmpty() ? reason : reason + ", at " + place, cause);
     }
 }

@@ -15,16 +15,14 @@ package org.pinion.client;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.http.TextUpload;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.ClusterResponses.BulkSummary;
+import org.pinion.json.ClusterResponses.ErrorResponse;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
@@ -109,72 +107,36 @@ public final class ListCalls {
 
     /** Empty for an item that was skipped. */
     private static Optional<ListResult> read(JsonIn in) throws IOException {
-        var it = new Object() {
-            long line;
-            String change = "";
-
-            @Nullable
-            Cid cid;
-
-            @Nullable
-            Pin pin;
-
-            @Nullable
-            ApiException error;
-
-            @Nullable
-            ListResult summary;
-        };
-        in.object(field -> {
-            switch (field) {
-                case "line" -> it.line = in.number();
-                case "change" -> it.change = in.text();
-                case "cid" -> it.cid = in.cid();
-                case "pin" -> it.pin = PinRecords.pin(in);
-                case "error" -> it.error = ApiRecords.error(in);
-                case "summary" -> it.summary = summary(in);
-                default -> {}
-            }
-        });
-        if (it.error != null) {
-            return Optional.of(new ListResult.Failure(it.line, it.cid, it.error));
+        Line it = in.read(Line.class);
+        ApiException error = it.error.map(ApiRecords::failure).orElse(null);
+        if (error != null) {
+            return Optional.of(new ListResult.Failure(it.line, it.cid.orElse(null), error));
         }
-        return Optional.ofNullable(it.pin == null ? it.summary : new ListResult.Success(it.line, it.change, it.pin));
+        return it.pin
+                .<ListResult>map(pin -> new ListResult.Success(it.line, it.change, pin))
+                .or(() -> it.summary.map(ListCalls::summary));
     }
 
-    private static ListResult summary(JsonIn in) throws IOException {
-        Map<String, Long> counts = new HashMap<>();
-        List<String> notes = new ArrayList<>();
-        Map<String, Long> skipReasons = new LinkedHashMap<>();
-        Map<String, Long> fields = new LinkedHashMap<>();
-        boolean[] done = {false};
-        boolean[] incomplete = {false};
-        in.object(field -> {
-            switch (field) {
-                case "done" -> done[0] = in.bool();
-                case "notes" -> notes.addAll(ApiRecords.strings(in));
-                case "added", "changed", "unchanged", "removed", "skipped", "failed", "left_out", "path_pins" ->
-                    counts.put(field, in.number());
-                case "incomplete" -> incomplete[0] = in.bool();
-                case "skip_reasons" -> in.exactObject(reason -> skipReasons.put(reason, in.number()));
-                case "fields" -> in.exactObject(name -> fields.put(name, in.number()));
-                default -> {}
-            }
-        });
+    private record Line(
+            long line,
+            String change,
+            Optional<Cid> cid,
+            Optional<Pin> pin,
+            Optional<ErrorResponse> error,
+            Optional<BulkSummary> summary) {}
+
+    private static ListResult summary(BulkSummary it) {
+        ListResult.Details details =
+                new ListResult.Details(it.leftOut(), it.incomplete(), it.pathPins(), it.skipReasons(), it.fields());
         return new ListResult.Summary(
-                done[0],
-                counts.getOrDefault("added", 0L),
-                counts.getOrDefault("changed", 0L),
-                counts.getOrDefault("unchanged", 0L),
-                counts.getOrDefault("removed", 0L),
-                counts.getOrDefault("skipped", 0L),
-                counts.getOrDefault("failed", 0L),
-                notes,
-                new ListResult.Details(
-                        counts.getOrDefault("left_out", 0L),
-                        incomplete[0],
-                        counts.getOrDefault("path_pins", 0L),
-                        skipReasons,
-                        fields));
+                it.done(),
+                it.added(),
+                it.changed(),
+                it.unchanged(),
+                it.removed(),
+                it.skipped(),
+                it.failed(),
+                it.notes(),
+                details);
     }
 }

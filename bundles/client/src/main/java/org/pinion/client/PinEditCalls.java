@@ -80,7 +80,7 @@ public final class PinEditCalls {
                 params,
                 sender,
                 output,
-                in -> PinRecords.added(in, readingReplaced(in, replaced)));
+                in -> in.read(AddOutput.Added.class, readingReplaced(in, replaced)));
         return replaced;
     }
 
@@ -104,7 +104,7 @@ public final class PinEditCalls {
     private static JsonIn.Field readingReplaced(JsonIn in, Map<String, String> replaced) {
         return field -> {
             if (field.equals("replaced")) {
-                replaced.putAll(in.texts());
+                in.object(option -> replaced.put(option, in.text()));
             }
         };
     }

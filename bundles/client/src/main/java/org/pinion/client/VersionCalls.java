@@ -123,7 +123,7 @@ public final class VersionCalls {
             String message = "";
             long code;
         };
-        AddOutput.Added line = PinRecords.added(in, field -> {
+        AddOutput.Added line = in.read(AddOutput.Added.class, field -> {
             switch (field) {
                 case "version" -> extra.version = in.text();
                 case "message" -> extra.message = in.text();

@@ -346,7 +346,7 @@ class ClusterClientTest {
             assertThat(TextRenderer.bandwidth(client.bandwidth()))
                     .startsWith(" ".repeat(25) + ": In:     0 B. Out:  1.3 MB. RateIn: 0.00B/s. RateOut: 0.00B/s\n")
                     .contains("                     /A/1: In:   11 kB. Out:     2 B. RateIn: 3023.96B/s.");
-            assertThat(new JsonRenderer(client.offsets()).bandwidth(client.bandwidth()))
+            assertThat(new JsonRenderer(client.offsets()).of(client.bandwidth()))
                     .contains("\"rate_in\": 0.00099,", "\"rate_out\": 1.1e-8\n", "\"rate_out\": 5e+21\n");
         }
     }

@@ -37,6 +37,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.internal.ByteSize;
+import org.pinion.spi.consensus.QuorumState;
 
 class RenderersTest {
     private static final String CID = "QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N";
@@ -97,6 +98,18 @@ class RenderersTest {
     }
 
     @Test
+    void aWrongAnswerIsRefusedWithThePlaceAndTheCause() throws IOException {
+        JsonIn in = json("{\"members\":[{\"lag\":1}]}", new Offsets());
+        assertThat(in.next()).isTrue();
+        assertThatThrownBy(() -> in.read(QuorumState.class)).hasMessage("the field peer is missing, at /members/0");
+        JsonIn late = json("{\"cid\":\"" + CID + "\",\"created\":\"now\"}", new Offsets());
+        assertThat(late.next()).isTrue();
+        assertThatThrownBy(() -> PinRecords.status(late))
+                .hasMessageContaining("'now'")
+                .hasMessageEndingWith("at /created");
+    }
+
+    @Test
     void drawsPinsInOneLine() {
         TextRenderer text = new TextRenderer(new Offsets());
         Pin pin = new Pin(
@@ -121,7 +134,7 @@ class RenderersTest {
                 A, List.of(), List.of(A), List.of(), "", "", "", "", new IpfsId(null, List.of(), "refused"), "p");
         assertThat(new TextRenderer(new Offsets()).peer(peer))
                 .isEqualTo(A + " | p | Sees 0 other peers\n  > Addresses:\n  > IPFS ERROR: refused\n");
-        assertThat(new JsonRenderer(new Offsets()).peer(peer))
+        assertThat(new JsonRenderer(new Offsets()).of(peer))
                 .contains("    \"ipfs\": {\n        \"addresses\": null,\n        \"error\": \"refused\"\n    },\n")
                 .contains("    \"addresses\": [],\n");
     }
@@ -161,7 +174,7 @@ class RenderersTest {
     void escapesJsonAsTheReferenceDoes() {
         assertThat(new JsonRenderer(new Offsets()).error(1, "a<b>\"\\\n\u0001"))
                 .isEqualTo("{\n    \"code\": 1,\n    \"message\": \"a\\u003cb\\u003e\\\"\\\\\\n\\u0001\"\n}\n");
-        assertThat(new JsonRenderer(new Offsets()).strings(List.of())).isEqualTo("[]\n");
+        assertThat(new JsonRenderer(new Offsets()).of(List.of())).isEqualTo("[]\n");
         assertThat(new JsonRenderer(new Offsets())
                         .status(new GlobalPinInfo(
                                 Cid.parse(CID), "", List.of(), List.of(), null, new TreeMap<>(), new TreeMap<>())))

@@ -18,18 +18,20 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Caches a slow conversion, such as base 58, for the few values that every row of a list repeats. Not thread-safe. */
-final class ConversionCache<K, V> {
+public final class ConversionCache<K, V> {
     /** A full cache is emptied. */
     private static final int MAX_ENTRIES = 1024;
 
     private final Map<K, V> entries = new HashMap<>();
     private final Function<K, V> convert;
 
-    ConversionCache(Function<K, V> convert) {
+    /** An empty cache. */
+    public ConversionCache(Function<K, V> convert) {
         this.convert = convert;
     }
 
-    V get(K key) {
+    /** The converted key. */
+    public V get(K key) {
         V value = entries.get(key);
         if (value == null) {
             if (entries.size() == MAX_ENTRIES) {

@@ -51,15 +51,23 @@ public final class GoJson {
 
     /** A generator that puts each value on its own line, indented by four spaces a level. */
     public static JsonGenerator indented(OutputStream out) throws IOException {
-        DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
+        return indent(compact(out), "    ");
+    }
+
+    /** A {@linkplain PlainJson plain value} as text, on one line if the indentation of a level is empty. */
+    public static String text(@Nullable Object value, String indent) {
+        return PlainJson.text(FACTORY, value, indent);
+    }
+
+    static JsonGenerator indent(JsonGenerator out, String indent) {
+        DefaultIndenter indenter = new DefaultIndenter(indent, "\n");
         Separators separators = Separators.createDefaultInstance()
                 .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
                 .withObjectEmptySeparator("")
                 .withArrayEmptySeparator("");
-        return compact(out)
-                .setPrettyPrinter(new DefaultPrettyPrinter(separators)
-                        .withObjectIndenter(indenter)
-                        .withArrayIndenter(indenter));
+        return out.setPrettyPrinter(new DefaultPrettyPrinter(separators)
+                .withObjectIndenter(indenter)
+                .withArrayIndenter(indenter));
     }
 
     /** Replaces each unpaired surrogate by U+FFFD, as Go does; strict parsers refuse their escapes. */

@@ -110,18 +110,11 @@ public final class PinJsonWriter {
     public void submittedPin(JsonGenerator out, Pin pin, Map<String, String> replaced) throws IOException {
         out.writeStartObject();
         pinFields(out, pin, PinForm.SUBMITTED);
-        replacedField(out, replaced);
-        out.writeEndObject();
-    }
-
-    static void replacedField(JsonGenerator out, Map<String, String> replaced) throws IOException {
         if (!replaced.isEmpty()) {
-            out.writeObjectFieldStart("replaced");
-            for (Map.Entry<String, String> option : new TreeMap<>(replaced).entrySet()) {
-                out.writeStringField(GoJson.wellFormed(option.getKey()), GoJson.wellFormed(option.getValue()));
-            }
-            out.writeEndObject();
+            out.writeFieldName("replaced");
+            ValueWriter.metadata(out, new TreeMap<>(replaced), false);
         }
+        out.writeEndObject();
     }
 
     /** Writes a stored pin as one object, with its size. */

@@ -136,7 +136,7 @@ class PinJsonTest {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try (JsonGenerator out = GoJson.compact(text)) {
             new PinJsonWriter(time -> ZoneOffset.UTC).status(out, info);
-            RecordWriter.error(out, 400, cut);
+            new RecordWriter(time -> ZoneOffset.UTC).write(out, new ClusterResponses.ErrorResponse(400, cut));
         }
 
         assertThat(text.toString(StandardCharsets.UTF_8)).contains("x\uFFFD").doesNotContain("ud83d");

@@ -25,7 +25,7 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.text.LineReader;
-import org.pinion.json.JsonTreeReader;
+import org.pinion.json.PlainJson;
 
 /** Reads JSON lines, and JSON documents of any size in bounded memory. Not thread-safe. */
 final class JsonLists {
@@ -39,10 +39,6 @@ final class JsonLists {
                     .build())
             .build();
 
-    /** Builds a value with exact numbers and without its nulls. */
-    static final JsonTreeReader VALUES =
-            JsonTreeReader.DEFAULT.withNumbers(JsonParser::getNumberValueExact).withoutNulls();
-
     private final ItemSelector items;
     private final ExportPages pages = new ExportPages();
 
@@ -53,7 +49,7 @@ final class JsonLists {
     /** The value of a text that is exactly one JSON value; otherwise null. */
     static @Nullable Object parseOrNull(String text) {
         try (JsonParser in = JSON.createParser(text)) {
-            Object value = in.nextToken() == null ? null : VALUES.read(in);
+            Object value = in.nextToken() == null ? null : PlainJson.readExact(in);
             return in.nextToken() == null ? value : null;
         } catch (IOException e) {
             return null;
@@ -64,7 +60,7 @@ final class JsonLists {
     void readLine(long line, String text) throws IOException {
         try (JsonParser in = JSON.createParser(text)) {
             in.nextToken();
-            boolean mayBePage = VALUES.read(in) instanceof Map<?, ?> first && !first.containsKey("cid");
+            boolean mayBePage = PlainJson.readExact(in) instanceof Map<?, ?> first && first.get("cid") == null;
             while (in.nextToken() != null) {
                 if (!mayBePage) {
                     items.invalid(line, "line holds more than one JSON value");

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.text.LineReader;
+import org.pinion.json.PlainJson;
 import org.pinion.lists.Finding.Role;
 import org.pinion.lists.JsonPlace.Kind;
 
@@ -131,7 +132,7 @@ final class JsonWalk {
             return array(place);
         }
         chars += in.getTextLength();
-        Object scalar = JsonLists.VALUES.read(in);
+        Object scalar = in.hasToken(JsonToken.VALUE_NUMBER_FLOAT) ? in.getDecimalValue() : PlainJson.read(in);
         if (scalar instanceof String text) {
             string(place, text);
         }

@@ -13,12 +13,8 @@
  */
 package org.pinion.plugins;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +22,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.json.GoJson;
+import org.pinion.json.PlainJson;
 import org.pinion.json.document.Documents;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -101,23 +98,11 @@ record PluginSettings(Map<String, String> values) {
 
     /** The keys of one section as a JSON object, so that the component gets them all at once. */
     String asSection() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = GoJson.compact(bytes)) {
-            out.writeStartObject();
-            for (Map.Entry<String, String> one : values.entrySet()) {
-                out.writeFieldName(
-                        one.getKey().substring(sectionOf(one.getKey()).length() + 1));
-                if (JSON_VALUE.matcher(one.getValue()).matches()) {
-                    out.writeRawValue(one.getValue());
-                } else {
-                    out.writeString(one.getValue());
-                }
-            }
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toString(StandardCharsets.UTF_8);
+        Map<String, Object> section = new LinkedHashMap<>();
+        values.forEach((key, value) -> section.put(
+                key.substring(sectionOf(key).length() + 1),
+                JSON_VALUE.matcher(value).matches() ? new PlainJson.Raw(value) : value));
+        return GoJson.text(section, "");
     }
 
     static String sectionOf(String key) {

@@ -14,19 +14,18 @@
 package org.pinion.state;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Base64;
-import java.util.Objects;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
@@ -60,20 +59,12 @@ public final class JsonRecordText implements RecordText {
     @Override
     public String line(SavedRecord saved) {
         ClusterRecord record = saved.record();
-        StringWriter line = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(line)) {
-            json.writeStartObject();
-            json.writeStringField("table", record.table());
-            json.writeStringField("key", record.key());
-            json.writeStringField("value", base64(record));
-            if (!saved.logPosition().isEmpty()) {
-                json.writeStringField("log_position", saved.logPosition());
-            }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
+        Map<String, @Nullable Object> fields =
+                PlainJson.object("table", record.table(), "key", record.key(), "value", base64(record));
+        if (!saved.logPosition().isEmpty()) {
+            fields.put("log_position", saved.logPosition());
         }
-        return line + "\n";
+        return PlainJson.text(fields, "") + "\n";
     }
 
     @Override
@@ -112,26 +103,13 @@ public final class JsonRecordText implements RecordText {
     }
 
     private static SavedRecord parse(JsonParser json) throws IOException {
-        String table = null;
-        String key = null;
-        String value = null;
-        String position = "";
-        if (json.isExpectedStartObjectToken()) {
-            for (String field = json.nextFieldName(); field != null; field = json.nextFieldName()) {
-                String text = json.nextTextValue();
-                switch (field) {
-                    case "table" -> table = text;
-                    case "key" -> key = text;
-                    case "value" -> value = text;
-                    case "log_position" -> position = Objects.requireNonNullElse(text, "");
-                    default -> {}
-                }
-                json.skipChildren();
-            }
-        }
-        if (table == null || key == null || value == null) {
+        if (!(PlainJson.read(json) instanceof Map<?, ?> fields
+                && fields.get("table") instanceof String table
+                && fields.get("key") instanceof String key
+                && fields.get("value") instanceof String value)) {
             throw new IllegalArgumentException("it must be an object with the strings table, key and value");
         }
+        String position = fields.get("log_position") instanceof String text ? text : "";
         return new SavedRecord(new ClusterRecord(table, key, Base64.getDecoder().decode(value)), position);
     }
 }

@@ -13,17 +13,13 @@
  */
 package org.pinion.webhooks;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.Pin;
 
 /** The payloads of webhooks. Pure. */
@@ -31,23 +27,12 @@ final class EventJson {
     /** A pin's metadata is left out beyond this size, and other texts are cut. */
     private static final int MAX_TEXT_CHARS = 4096;
 
-    private static final JsonFactory JSON = new JsonFactory();
-
     private EventJson() {}
 
     /** The envelope that Standard Webhooks recommends. */
     static String body(String type, long timeMillis, Map<String, ?> data) {
-        Map<String, Object> envelope = new LinkedHashMap<>();
-        envelope.put("type", type);
-        envelope.put("timestamp", Instant.ofEpochMilli(timeMillis));
-        envelope.put("data", data);
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
-            write(out, envelope);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
+        return PlainJson.text(
+                PlainJson.object("type", type, "timestamp", Instant.ofEpochMilli(timeMillis), "data", cut(data)), "");
     }
 
     /** The fields that all events of a pin have, in a map that can take more. */
@@ -66,25 +51,16 @@ final class EventJson {
         return data;
     }
 
-    private static void write(JsonGenerator out, Object value) throws IOException {
+    private static Object cut(Object value) {
         if (value instanceof Map<?, ?> fields) {
-            out.writeStartObject();
-            for (Map.Entry<?, ?> field : fields.entrySet()) {
-                out.writeFieldName(field.getKey().toString());
-                write(out, field.getValue());
-            }
-            out.writeEndObject();
-        } else if (value instanceof List<?> items) {
-            out.writeStartArray();
-            for (Object item : items) {
-                write(out, item);
-            }
-            out.writeEndArray();
-        } else if (value instanceof Integer number) {
-            out.writeNumber(number);
-        } else {
-            String text = value.toString();
-            out.writeString(text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)));
+            Map<Object, Object> copy = new LinkedHashMap<>();
+            fields.forEach((key, field) -> copy.put(key, cut(field)));
+            return copy;
         }
+        if (value instanceof List<?> items) {
+            return items.stream().map(EventJson::cut).toList();
+        }
+        String text = value.toString();
+        return value instanceof Integer ? value : text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS));
     }
 }

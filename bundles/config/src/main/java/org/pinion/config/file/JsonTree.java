@@ -19,14 +19,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
-import java.util.HexFormat;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Redaction;
-import org.pinion.json.JsonTreeReader;
+import org.pinion.json.GoJson;
+import org.pinion.json.PlainJson;
 
 /**
  * JSON as plain Java values that keep order: {@code LinkedHashMap}, {@code ArrayList}, {@code String}, {@code Boolean},
@@ -37,7 +37,6 @@ public final class JsonTree {
             .streamReadConstraints(
                     StreamReadConstraints.builder().maxNestingDepth(64).build())
             .build();
-    private static final JsonTreeReader READER = JsonTreeReader.DEFAULT.withNumbers(JsonTree::number);
     private static final Pattern SOURCE = Pattern.compile("at \\[Source: [^\\]]*line: (\\d+), column: (\\d+)\\]");
 
     private JsonTree() {}
@@ -47,12 +46,14 @@ public final class JsonTree {
      *
      * @throws IllegalArgumentException with the place if the text is no JSON object
      */
+    @SuppressWarnings("unchecked") // the keys of a JSON object are strings
     public static Map<String, @Nullable Object> parseObject(String text) {
         try (JsonParser in = FACTORY.createParser(text)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException("expected an object, that is a text that starts with {");
             }
-            Map<String, @Nullable Object> object = READER.readObject(in);
+            Map<String, @Nullable Object> object =
+                    (Map<String, @Nullable Object>) Objects.requireNonNull(PlainJson.readExact(in));
             requireEnd(in, "object");
             return object;
         } catch (IOException e) {
@@ -70,7 +71,7 @@ public final class JsonTree {
             if (in.nextToken() == null) {
                 throw new IllegalArgumentException("expected one value");
             }
-            Object value = READER.read(in);
+            Object value = PlainJson.readExact(in);
             requireEnd(in, "value");
             return value;
         } catch (IOException e) {
@@ -102,21 +103,9 @@ public final class JsonTree {
         return SOURCE.matcher(message).replaceAll("in line $1, column $2");
     }
 
-    private static Object number(JsonParser in) throws IOException {
-        if (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
-            return in.getDecimalValue();
-        }
-        if (in.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
-            return in.getBigIntegerValue();
-        }
-        return in.getLongValue();
-    }
-
     /** The value over several lines, without a line end after it. */
     public static String pretty(@Nullable Object value, int indent) {
-        StringBuilder out = new StringBuilder();
-        write(out, value, " ".repeat(indent), "\n");
-        return out.toString();
+        return GoJson.text(value, " ".repeat(indent));
     }
 
     /** Names the JSON type of a value, for error messages. */
@@ -138,83 +127,6 @@ public final class JsonTree {
 
     /** The value in one line. */
     public static String compact(@Nullable Object value) {
-        StringBuilder out = new StringBuilder();
-        write(out, value, "", "");
-        return out.toString();
-    }
-
-    private static void write(StringBuilder out, @Nullable Object value, String step, String newline) {
-        if (value instanceof Map<?, ?> map) {
-            writeMap(out, map, step, newline);
-        } else if (value instanceof List<?> list) {
-            writeList(out, list, step, newline);
-        } else if (value instanceof String text) {
-            quote(out, text);
-        } else {
-            out.append(value);
-        }
-    }
-
-    private static void writeMap(StringBuilder out, Map<?, ?> map, String step, String newline) {
-        if (map.isEmpty()) {
-            out.append("{}");
-            return;
-        }
-        String inner = newline + step;
-        out.append('{');
-        for (Iterator<? extends Map.Entry<?, ?>> rows = map.entrySet().iterator(); rows.hasNext(); ) {
-            Map.Entry<?, ?> row = rows.next();
-            out.append(inner);
-            quote(out, String.valueOf(row.getKey()));
-            out.append(newline.isEmpty() ? ":" : ": ");
-            write(out, row.getValue(), step, inner);
-            out.append(rows.hasNext() ? "," : "");
-        }
-        out.append(newline).append('}');
-    }
-
-    private static void writeList(StringBuilder out, List<?> list, String step, String newline) {
-        if (list.isEmpty()) {
-            out.append("[]");
-            return;
-        }
-        String inner = newline + step;
-        out.append('[');
-        for (Iterator<?> items = list.iterator(); items.hasNext(); ) {
-            out.append(inner);
-            write(out, items.next(), step, inner);
-            out.append(items.hasNext() ? "," : "");
-        }
-        out.append(newline).append(']');
-    }
-
-    /** Go also escapes what could end a script element. */
-    private static void quote(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                case '<', '>', '&', '\u2028', '\u2029' -> escape(out, c);
-                default -> {
-                    if (c < 0x20) {
-                        escape(out, c);
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
-        }
-        out.append('"');
-    }
-
-    private static void escape(StringBuilder out, char c) {
-        out.append("\\u").append(HexFormat.of().toHexDigits(c));
+        return GoJson.text(value, "");
     }
 }

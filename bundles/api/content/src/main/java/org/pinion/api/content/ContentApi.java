@@ -28,7 +28,7 @@ import org.pinion.api.common.CarArchive;
 import org.pinion.api.common.Download;
 import org.pinion.api.common.Downloads;
 import org.pinion.api.common.Exchanges;
-import org.pinion.api.common.KuboJson;
+import org.pinion.json.PlainJson;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.content.ContentEntry;
 import org.pinion.json.model.content.ContentStat;
@@ -205,7 +205,7 @@ public final class ContentApi implements EndpointProvider {
         if (exchange.isCommitted() || !(failure instanceof HttpStatusException refusal)) {
             throw failure;
         }
-        byte[] json = KuboJson.line(KuboJson.object("code", refusal.status(), "message", refusal.getMessage()));
+        byte[] json = PlainJson.line(PlainJson.object("code", refusal.status(), "message", refusal.getMessage()));
         exchange.status(refusal.status())
                 .header("Content-Type", "application/json")
                 .header("X-Content-Type-Options", "nosniff")

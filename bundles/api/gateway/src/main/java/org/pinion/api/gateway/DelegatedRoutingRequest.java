@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.Exchanges;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.ProviderStream;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
@@ -156,7 +156,7 @@ final class DelegatedRoutingRequest {
         if (!isWanted || !speaks(provider.protocols(), protocolFilter)) {
             return;
         }
-        Map<String, @Nullable Object> line = KuboJson.object(
+        Map<String, @Nullable Object> line = PlainJson.object(
                 "Schema",
                 "peer",
                 "ID",
@@ -167,7 +167,7 @@ final class DelegatedRoutingRequest {
                 provider.protocols());
         if (streaming) {
             begin(true);
-            Exchanges.await(exchange.write(ByteBuffer.wrap(KuboJson.line(line))));
+            Exchanges.await(exchange.write(ByteBuffer.wrap(PlainJson.line(line))));
         } else {
             all.add(line);
         }
@@ -210,6 +210,6 @@ final class DelegatedRoutingRequest {
     private void end(String name) throws IOException {
         begin(!all.isEmpty());
         Exchanges.await(exchange.write(
-                streaming ? ByteBuffer.allocate(0) : ByteBuffer.wrap(KuboJson.line(KuboJson.object(name, all)))));
+                streaming ? ByteBuffer.allocate(0) : ByteBuffer.wrap(PlainJson.line(PlainJson.object(name, all)))));
     }
 }

@@ -13,9 +13,7 @@
  */
 package org.pinion.api.gateway;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.SectionValues;
@@ -91,15 +90,13 @@ record GatewaySettings(
 
     private static Map<String, String> sites(String json) {
         Map<String, String> sites = new HashMap<>();
-        try (JsonParser parser = new JsonFactory().createParser(json)) {
-            parser.nextToken();
-            for (String host = parser.nextFieldName(); host != null; host = parser.nextFieldName()) {
-                parser.nextToken();
-                sites.put(checkHost(host), checkTarget(host, parser.getText()));
-            }
-        } catch (IOException e) {
+        Map<String, String> given;
+        try {
+            given = PlainJson.strings(PlainJson.readObject(json.getBytes(StandardCharsets.UTF_8)));
+        } catch (IllegalArgumentException e) {
             throw invalid("it must be an object of strings");
         }
+        given.forEach((host, target) -> sites.put(checkHost(host), checkTarget(host, target)));
         return sites;
     }
 

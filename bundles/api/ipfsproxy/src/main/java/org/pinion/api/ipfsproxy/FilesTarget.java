@@ -13,7 +13,6 @@
  */
 package org.pinion.api.ipfsproxy;
 
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import org.eclipse.jetty.client.ContentResponse;
 import org.pinion.api.common.pins.ClusterAddCommand;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
@@ -75,14 +75,11 @@ record FilesTarget(Node node, Exchange client, String path) implements ClusterAd
 
     /** The node's own words. */
     private static String message(ContentResponse answer) {
-        try (JsonParser parser = Replies.JSON.createParser(answer.getContent())) {
-            while (parser.nextToken() != null) {
-                if ("Message".equals(parser.currentName())
-                        && parser.currentToken().isScalarValue()) {
-                    return parser.getText();
-                }
+        try {
+            if (PlainJson.readObject(answer.getContent()).get("Message") instanceof String message) {
+                return message;
             }
-        } catch (IOException noJson) {
+        } catch (IllegalArgumentException noJson) {
             Replies.LOG.debug("an error of the IPFS node is not JSON: {}", noJson.getMessage());
         }
         return "status " + answer.getStatus();

@@ -13,8 +13,6 @@
  */
 package org.pinion.api.ipfsproxy;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +23,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.client.ContentResponse;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.http.Exchange;
 
 /**
@@ -76,26 +75,23 @@ final class ImportSettings {
             ContentResponse answer =
                     node.send(node.authorize(node.request("POST", "/api/v0/config?arg=Import"), client), TIMEOUT);
             return answer.getStatus() == 200 ? read(answer.getContent()) : Map.of();
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             Replies.LOG.warn("Import settings are not known: {}", e.getMessage());
         }
         return before;
     }
 
     /** Reads {@code {"Key":"Import","Value":{…}}}; what is null is Kubo's default. */
-    static Map<String, String> read(byte[] answer) throws IOException {
+    static Map<String, String> read(byte[] answer) {
         Map<String, String> parameters = new LinkedHashMap<>();
-        try (JsonParser parser = Replies.JSON.createParser(answer)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token.isScalarValue() && token != JsonToken.VALUE_NULL && parser.currentName() != null) {
-                    String parameter = PARAMETERS.get(parser.currentName());
-                    if (parameter != null) {
-                        parameters.put(
-                                parameter,
-                                parameter.equals("hamt-threshold") ? bytes(parser.getText()) : parser.getText());
-                    }
+        if (PlainJson.readObject(answer).get("Value") instanceof Map<?, ?> settings) {
+            PARAMETERS.forEach((setting, parameter) -> {
+                Object value = settings.get(setting);
+                if (value != null) {
+                    parameters.put(
+                            parameter, parameter.equals("hamt-threshold") ? bytes(value.toString()) : value.toString());
                 }
-            }
+            });
         }
         return Map.copyOf(parameters);
     }

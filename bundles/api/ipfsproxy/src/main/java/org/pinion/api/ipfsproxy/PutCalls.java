@@ -13,15 +13,13 @@
  */
 package org.pinion.api.ipfsproxy;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,10 +30,11 @@ import org.eclipse.jetty.client.InputStreamResponseListener;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.http.HttpFields;
-import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
 import org.pinion.api.common.pins.KuboReplies;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.JsonSequence;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -53,14 +52,8 @@ final class PutCalls {
     /** For the end of an answer whose last object was read. */
     private static final long END_SECONDS = 60;
 
-    private static final int MAX_TEXT_CHARS = 64 << 10;
+    private static final int MAX_OBJECT_BYTES = 64 << 10;
     private static final int COPY_BYTES = 32 << 10;
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxStringLength(MAX_TEXT_CHARS)
-                    .maxNestingDepth(16)
-                    .build())
-            .build();
 
     private final CallerPart<Pinset> pinset;
     private final Node node;
@@ -142,28 +135,25 @@ final class PutCalls {
     private void pinned(Exchange exchange, InputStream answer, String key, List<String> failures) {
         exchange.announceTrailer(KuboReplies.STREAM_ERROR);
         KuboReplies.await(exchange.write(ByteBuffer.allocate(0)));
-        try (JsonParser parser = JSON.createParser(answer)) {
-            while (parser.nextToken() != null) {
-                Stored stored = Stored.read(parser, key);
-                exchange.auditTarget(stored.cid().toString());
+        try (JsonSequence objects = new JsonSequence(answer, MAX_OBJECT_BYTES)) {
+            while (objects.next() != null) {
+                // A block is {"Key":"<cid>","Size":n}, and a node of a DAG is {"Cid":{"/":"<cid>"}}.
+                Map<?, ?> stored = PlainJson.read(objects.parser()) instanceof Map<?, ?> fields ? fields : Map.of();
+                Object named = stored.get(key) instanceof Map<?, ?> link ? link.get("/") : stored.get(key);
+                Cid cid = Cid.parse(Objects.toString(named, ""));
+                exchange.auditTarget(cid.toString());
                 try {
                     KuboReplies.await(pinset.call(
-                            exchange.caller(),
-                            pins -> PinReplacer.upload(pins, Pin.of(stored.cid(), PinOptions.NONE), null)));
+                            exchange.caller(), pins -> PinReplacer.upload(pins, Pin.of(cid, PinOptions.NONE), null)));
                 } catch (ClusterException e) {
                     failures.add(e.getMessage());
                 }
-                KuboReplies.line(exchange, out -> {
-                    out.writeStartObject();
-                    out.writeFieldName(key);
-                    if (stored.size() == null) {
-                        RepoCalls.cid(out, stored.cid());
-                    } else {
-                        out.writeString(stored.cid().toString());
-                        out.writeNumberField("Size", stored.size());
-                    }
-                    out.writeEndObject();
-                });
+                KuboReplies.line(
+                        exchange,
+                        key.equals("Key")
+                                ? PlainJson.object(
+                                        key, cid, "Size", stored.get("Size") instanceof Number size ? size : 0)
+                                : Map.of(key, Map.of("/", cid)));
             }
         } catch (IOException | IllegalArgumentException e) {
             failures.add("the IPFS node's answer cannot be read: " + e.getMessage());
@@ -186,36 +176,6 @@ final class PutCalls {
             exchange.trailer(
                     KuboReplies.STREAM_ERROR,
                     failures.get(0) + (failures.size() == 1 ? "" : " (and " + (failures.size() - 1) + " more)"));
-        }
-    }
-
-    /**
-     * What the node stored.
-     *
-     * @param cid its CID
-     * @param size bytes of a block; null for a node of a DAG
-     */
-    private record Stored(Cid cid, @Nullable Integer size) {
-        /** Reads {@code {"Key":"<cid>","Size":n}} or {@code {"Cid":{"/":"<cid>"}}}. */
-        static Stored read(JsonParser parser, String key) throws IOException {
-            String text = "";
-            int size = 0;
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                JsonToken token = parser.nextToken();
-                if (name.equals(key) && token == JsonToken.START_OBJECT) {
-                    parser.nextToken();
-                    text = String.valueOf(parser.nextTextValue());
-                    parser.nextToken();
-                } else if (name.equals(key)) {
-                    text = parser.getText();
-                } else if (name.equals("Size") && token.isNumeric()) {
-                    size = parser.getIntValue();
-                } else {
-                    parser.skipChildren();
-                }
-            }
-            return new Stored(Cid.parse(text), key.equals("Key") ? size : null);
         }
     }
 }

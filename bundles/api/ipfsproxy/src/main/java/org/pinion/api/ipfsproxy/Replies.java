@@ -13,7 +13,6 @@
  */
 package org.pinion.api.ipfsproxy;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import java.net.ConnectException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -21,10 +20,9 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The proxy's logger and JSON factory, and its message about an unreachable node. */
+/** The proxy's logger, and its message about an unreachable node. */
 final class Replies {
     static final Logger LOG = LoggerFactory.getLogger("org.pinion.api.ipfsproxy");
-    static final JsonFactory JSON = new JsonFactory();
 
     private Replies() {}
 

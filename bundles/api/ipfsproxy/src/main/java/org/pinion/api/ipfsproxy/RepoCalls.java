@@ -16,13 +16,14 @@ package org.pinion.api.ipfsproxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.KuboReplies;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.cluster.Health;
@@ -91,15 +92,10 @@ final class RepoCalls {
     }
 
     private static CompletionStage<Void> sums(Exchange exchange, RepoStat sums) {
-        return KuboReplies.document(exchange, 200, out -> {
-            out.writeStartObject();
-            out.writeNumberField("RepoSize", sums.repoBytes());
-            out.writeFieldName("StorageMax");
-            out.writeNumber(Long.toUnsignedString(sums.storageMaxBytes()));
-            // not counted; Kubo's JavaScript client fails without it
-            out.writeNumberField("NumObjects", 0);
-            out.writeEndObject();
-        });
+        PlainJson.Raw limit = new PlainJson.Raw(Long.toUnsignedString(sums.storageMaxBytes()));
+        // Objects are not counted, but Kubo's JavaScript client fails without the key.
+        return KuboReplies.document(
+                exchange, 200, PlainJson.object("RepoSize", sums.repoBytes(), "StorageMax", limit, "NumObjects", 0));
     }
 
     CompletionStage<Void> collect(Exchange exchange) {
@@ -135,24 +131,10 @@ final class RepoCalls {
         if (key.cid() == null && !withError) {
             return;
         }
-        KuboReplies.line(exchange, out -> {
-            out.writeStartObject();
-            out.writeFieldName("Key");
-            cid(out, key.cid());
-            if (withError && !key.error().isEmpty()) {
-                out.writeStringField("Error", key.error());
-            }
-            out.writeEndObject();
-        });
-    }
-
-    static void cid(com.fasterxml.jackson.core.JsonGenerator out, @Nullable Cid cid) throws java.io.IOException {
-        if (cid == null) {
-            out.writeNull();
-        } else {
-            out.writeStartObject();
-            out.writeStringField("/", cid.toString());
-            out.writeEndObject();
+        Map<String, @Nullable Object> line = PlainJson.object("Key", key.cid() == null ? null : Map.of("/", key.cid()));
+        if (withError && !key.error().isEmpty()) {
+            line.put("Error", key.error());
         }
+        KuboReplies.line(exchange, line);
     }
 }

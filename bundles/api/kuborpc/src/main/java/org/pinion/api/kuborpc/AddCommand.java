@@ -22,7 +22,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.common.FolderMemory;
 import org.pinion.common.upload.EntryImporter;
 import org.pinion.ipld.dag.Block;
@@ -34,6 +33,7 @@ import org.pinion.ipld.dag.unixfs.FileImporter;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.adder.AddSource;
 import org.pinion.spi.adder.AddSource.Entry;
 import org.pinion.spi.adder.AddSource.Kind;
@@ -196,7 +196,7 @@ final class AddCommand {
         @Override
         protected void added(String name, DagRoot root) throws IOException {
             if (!silent) {
-                tell(KuboJson.object(
+                tell(PlainJson.object(
                         "Name", name,
                         "Hash", cids.of(root.cid()),
                         "Size", Long.toString(root.cumulativeBytes())));
@@ -292,7 +292,7 @@ final class AddCommand {
 
             private void tell() throws IOException {
                 told = bytes;
-                Session.this.tell(KuboJson.object("Name", name, "Bytes", bytes));
+                Session.this.tell(PlainJson.object("Name", name, "Bytes", bytes));
             }
         }
     }

@@ -20,7 +20,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.ipfsnode.NodeBandwidth;
 
@@ -71,7 +71,7 @@ final class BandwidthCommand {
                 .filter(protocol -> !call.has("proto") || protocol.getKey().equals(call.option("proto", "")))
                 .map(Map.Entry::getValue)
                 .toList();
-        return KuboJson.object(
+        return PlainJson.object(
                 "TotalIn",
                         usages.stream().mapToLong(NodeBandwidth.Usage::inBytes).sum(),
                 "TotalOut",

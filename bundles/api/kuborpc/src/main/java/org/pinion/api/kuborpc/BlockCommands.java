@@ -22,12 +22,12 @@ import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
-import org.pinion.api.common.KuboJson;
 import org.pinion.common.http.ByteRange;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.http.internal.MultipartReader;
@@ -70,7 +70,7 @@ final class BlockCommands {
     private void stat(KuboCall call) throws IOException {
         try (BlockFetcher blocks = call.blocks(node)) {
             Cid cid = PathArgument.resolve(call.path(call.arg("cid")), blocks);
-            Reply.single(call, KuboJson.object("Key", call.cids().of(cid), "Size", blocks.get(cid).length));
+            Reply.single(call, PlainJson.object("Key", call.cids().of(cid), "Size", blocks.get(cid).length));
         }
     }
 
@@ -91,7 +91,7 @@ final class BlockCommands {
                 if (pin) {
                     pins.pin(cid, "", call);
                 }
-                out.put(KuboJson.object("Key", cids.of(cid), "Size", data.length));
+                out.put(PlainJson.object("Key", cids.of(cid), "Size", data.length));
             }
         }
         if (!any) {
@@ -166,10 +166,10 @@ final class BlockCommands {
             cids = PathArgument.resolve(call.paths(call.queryArgs("cid")), blocks);
         }
         for (Cid cid : cids) {
-            Supplier<Map<String, @Nullable Object>> row = () -> KuboJson.object("Hash", texts.of(cid));
+            Supplier<Map<String, @Nullable Object>> row = () -> PlainJson.object("Hash", texts.of(cid));
             if (!node.blocks().contains(cid)) {
                 if (!force) {
-                    out.put(KuboJson.object("Hash", texts.of(cid), "Error", "ipld: could not find " + cid));
+                    out.put(PlainJson.object("Hash", texts.of(cid), "Error", "ipld: could not find " + cid));
                 } else if (!quiet) {
                     out.put(row.get());
                 }
@@ -181,7 +181,7 @@ final class BlockCommands {
                     out.put(row.get());
                 }
             } catch (ClusterException pinned) {
-                out.put(KuboJson.object("Hash", texts.of(cid), "Error", "pinned: " + pinned.getMessage()));
+                out.put(PlainJson.object("Hash", texts.of(cid), "Error", "pinned: " + pinned.getMessage()));
             }
         }
         out.flush();

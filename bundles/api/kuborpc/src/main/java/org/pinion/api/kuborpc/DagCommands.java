@@ -27,7 +27,6 @@ import org.pinion.api.common.CarArchive;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.api.common.KuboCodecs;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DataModel;
 import org.pinion.ipld.dag.car.CarReader;
@@ -38,6 +37,7 @@ import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.http.internal.MultipartReader;
@@ -85,12 +85,12 @@ final class DagCommands {
         try (BlockFetcher blocks = call.blocks(node)) {
             ResolvedPath end = PathArgument.follow(call.path(call.arg("ref")), blocks);
             String rest = end.remainder().isEmpty() ? "" : "/" + String.join("/", end.remainder());
-            Reply.single(call, KuboJson.object("Cid", link(end.target()), "RemPath", rest));
+            Reply.single(call, PlainJson.object("Cid", link(end.target()), "RemPath", rest));
         }
     }
 
     private static Map<String, @Nullable Object> link(Cid cid) {
-        return KuboJson.object("/", cid.toString());
+        return PlainJson.object("/", cid.toString());
     }
 
     private static int limit(KuboCall call) {
@@ -120,7 +120,7 @@ final class DagCommands {
                 if (pin) {
                     pins.pin(cid, "", call);
                 }
-                out.put(KuboJson.object("Cid", link(cid)));
+                out.put(PlainJson.object("Cid", link(cid)));
             }
         }
         if (!any) {
@@ -139,7 +139,7 @@ final class DagCommands {
         }
 
         Object row(CidText cids) {
-            return KuboJson.object("Cid", cids.of(root), "Size", bytes, "NumBlocks", blocks);
+            return PlainJson.object("Cid", cids.of(root), "Size", bytes, "NumBlocks", blocks);
         }
     }
 
@@ -166,13 +166,13 @@ final class DagCommands {
                         unique[1] += data.length;
                     }
                     if (progress) {
-                        out.put(KuboJson.object("TotalSize", unique[1], "DagStats", rows(counts, cids)));
+                        out.put(PlainJson.object("TotalSize", unique[1], "DagStats", rows(counts, cids)));
                     }
                 });
             }
         }
         long sum = counts.stream().mapToLong(count -> count.bytes).sum();
-        Map<String, @Nullable Object> last = KuboJson.object("UniqueBlocks", unique[0], "TotalSize", unique[1]);
+        Map<String, @Nullable Object> last = PlainJson.object("UniqueBlocks", unique[0], "TotalSize", unique[1]);
         if (sum > unique[1]) {
             last.put("SharedSize", sum - unique[1]);
         }
@@ -234,13 +234,13 @@ final class DagCommands {
             for (Cid root : pinRoots ? roots : Set.<Cid>of()) {
                 String failure = pinned(root, call);
                 if (!silent) {
-                    out.put(KuboJson.object("Root", KuboJson.object("Cid", link(root), "PinErrorMsg", failure)));
+                    out.put(PlainJson.object("Root", PlainJson.object("Cid", link(root), "PinErrorMsg", failure)));
                 }
             }
         }
         if (call.flag("stats", false) && !silent) {
-            out.put(KuboJson.object(
-                    "Stats", KuboJson.object("BlockCount", loaded.blocks, "BlockBytesCount", loaded.bytes)));
+            out.put(PlainJson.object(
+                    "Stats", PlainJson.object("BlockCount", loaded.blocks, "BlockBytesCount", loaded.bytes)));
         }
         out.flush();
     }

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.ResponseBody;
 import org.pinion.common.http.ByteRange;
 import org.pinion.ipld.dag.BlockSource;
@@ -40,6 +39,7 @@ import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.dag.unixfs.UnixFsType;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.http.internal.CidText;
 
 /** Files and directories are read. */
@@ -137,8 +137,8 @@ final class FileCommands {
                 entries(roots.get(i), reader, blocks, entry -> {
                     Object row = row(reader, entry, children, cids);
                     if (stream) {
-                        out.put(KuboJson.object(
-                                "Objects", List.of(KuboJson.object("Hash", text, "Links", List.of(row)))));
+                        out.put(PlainJson.object(
+                                "Objects", List.of(PlainJson.object("Hash", text, "Links", List.of(row)))));
                     } else if (++count[0] > MAX_ROWS) {
                         throw new KuboApiException("more than " + MAX_ROWS + " entries; use stream=true");
                     } else {
@@ -146,7 +146,7 @@ final class FileCommands {
                                 .add(row);
                     }
                 });
-                objects.add(KuboJson.object(
+                objects.add(PlainJson.object(
                         "Hash",
                         text,
                         "Links",
@@ -156,7 +156,7 @@ final class FileCommands {
         if (stream) {
             out.flush();
         } else {
-            Reply.single(call, KuboJson.object("Objects", objects));
+            Reply.single(call, PlainJson.object("Objects", objects));
         }
     }
 
@@ -202,7 +202,7 @@ final class FileCommands {
                 case RAW, FILE, METADATA -> type = 2;
             }
         }
-        return KuboJson.object(
+        return PlainJson.object(
                 "Name",
                 entry.name(),
                 "Hash",
@@ -230,7 +230,7 @@ final class FileCommands {
     private void filesList(KuboCall call) throws IOException {
         String text = call.anyArgs().isEmpty() ? "/" : call.queryArg("path");
         if (text.equals("/")) {
-            Reply.single(call, KuboJson.object("Entries", null));
+            Reply.single(call, PlainJson.object("Entries", null));
             return;
         }
         boolean whole = call.flag("long", false);
@@ -241,21 +241,21 @@ final class FileCommands {
             for (DirectoryEntry entry : reader.list(immutable(call, text, blocks), MAX_ROWS)) {
                 Map<String, @Nullable Object> row = row(reader, entry, whole, cids);
                 boolean folder = Integer.valueOf(1).equals(row.get("Type"));
-                rows.add(KuboJson.object(
+                rows.add(PlainJson.object(
                         "Name", entry.name(),
                         "Type", whole && folder ? 1 : 0,
                         "Size", whole ? row.get("Size") : 0,
                         "Hash", whole ? row.get("Hash") : ""));
             }
         }
-        Reply.single(call, KuboJson.object("Entries", rows));
+        Reply.single(call, PlainJson.object("Entries", rows));
     }
 
     private void filesStat(KuboCall call) throws IOException {
         try (BlockFetcher blocks = call.blocks(node)) {
             Cid cid = immutable(call, call.queryArg("path"), blocks);
             UnixFsStat stat = new UnixFsReader(blocks).stat(cid);
-            Map<String, @Nullable Object> answer = KuboJson.object(
+            Map<String, @Nullable Object> answer = PlainJson.object(
                     "Hash", call.cids().of(cid),
                     "Size", stat.fileBytes(),
                     "CumulativeSize", stat.cumulativeBytes(),

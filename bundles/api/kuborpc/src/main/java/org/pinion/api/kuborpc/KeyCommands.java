@@ -21,11 +21,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.KeyFormat;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.http.internal.CidText;
 
 /** The commands for the node's IPNS keys. */
@@ -61,7 +61,7 @@ final class KeyCommands {
     }
 
     private static Object describe(String name, PrivateKey key, Function<PeerId, String> idText) {
-        return KuboJson.object("Name", name, "Id", idText.apply(PeerId.of(key)));
+        return PlainJson.object("Name", name, "Id", idText.apply(PeerId.of(key)));
     }
 
     private static String ownName(String name, String verb) {
@@ -147,6 +147,6 @@ final class KeyCommands {
             throws IOException {
         List<Object> rows = new ArrayList<>();
         byName.forEach((name, key) -> rows.add(describe(name, key, idText)));
-        Reply.single(call, KuboJson.object("Keys", rows));
+        Reply.single(call, PlainJson.object("Keys", rows));
     }
 }

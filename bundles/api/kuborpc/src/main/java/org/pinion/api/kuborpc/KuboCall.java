@@ -26,9 +26,9 @@ import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.Download;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.denylist.Denylist;
@@ -134,7 +134,7 @@ final class KuboCall {
     /** One result of the command, in the encoding that the client asked for. */
     byte[] encode(@Nullable Object result) {
         return textEncoder == null
-                ? KuboJson.line(result)
+                ? PlainJson.line(result)
                 : textEncoder.encode(this, new ResultView(result)).getBytes(StandardCharsets.UTF_8);
     }
 

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.names.ResolveOptions;
@@ -69,7 +69,7 @@ final class NameCommands {
         }
         ResolveOptions options = new ResolveOptions(call.flag("recursive", true), !call.flag("nocache", false));
         Reply.single(
-                call, KuboJson.object("Path", call.resolveName(path, options).toString()));
+                call, PlainJson.object("Path", call.resolveName(path, options).toString()));
     }
 
     private void publish(KuboCall call) throws IOException, InterruptedException {
@@ -99,7 +99,7 @@ final class NameCommands {
         } catch (ClusterException e) {
             throw RecordCommands.notSent(e);
         }
-        Reply.single(call, KuboJson.object("Name", IpnsNames.text(PeerId.of(key)), "Value", value));
+        Reply.single(call, PlainJson.object("Name", IpnsNames.text(PeerId.of(key)), "Value", value));
     }
 
     private static Duration duration(KuboCall call, String option, Duration otherwise) {

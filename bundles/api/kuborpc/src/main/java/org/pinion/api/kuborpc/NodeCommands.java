@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.cluster.internal.Versions;
@@ -76,7 +76,7 @@ final class NodeCommands {
                 + System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
         Reply.single(
                 call,
-                KuboJson.object(
+                PlainJson.object(
                         "Version", KUBO_VERSION,
                         "Commit", Versions.AGENT,
                         "Repo", REPO_VERSION,
@@ -99,7 +99,7 @@ final class NodeCommands {
                         .orElse("");
         Reply.single(
                 call,
-                KuboJson.object(
+                PlainJson.object(
                         "ID",
                         String.valueOf(id),
                         "PublicKey",
@@ -141,8 +141,8 @@ final class NodeCommands {
             List<Object> subcommands = new ArrayList<>();
             below.forEach((key, branch) -> subcommands.add(branch.json(key)));
             List<Object> shown = new ArrayList<>();
-            options.forEach(option -> shown.add(KuboJson.object("Names", List.of(option))));
-            return KuboJson.object("Name", name, "Subcommands", subcommands, "Options", shown);
+            options.forEach(option -> shown.add(PlainJson.object("Names", List.of(option))));
+            return PlainJson.object("Name", name, "Subcommands", subcommands, "Options", shown);
         }
     }
 
@@ -155,9 +155,9 @@ final class NodeCommands {
         RepoStat stat = EmbeddedNode.await(node.repo().stat(), call.deadline());
         HttpListening listening = gateway.now();
         List<String> api = SectionValues.of(section).texts("listen_multiaddress");
-        return KuboJson.object(
+        return PlainJson.object(
                 "Addresses",
-                KuboJson.object(
+                PlainJson.object(
                         "API",
                         oneOrList(api),
                         "Gateway",
@@ -165,13 +165,13 @@ final class NodeCommands {
                         "Swarm",
                         texts(node.network().listenAddresses())),
                 "Datastore",
-                KuboJson.object("StorageMax", stat.storageMaxBytes() + "B"),
+                PlainJson.object("StorageMax", stat.storageMaxBytes() + "B"),
                 "Experimental",
-                KuboJson.object("FilestoreEnabled", false, "UrlstoreEnabled", false),
+                PlainJson.object("FilestoreEnabled", false, "UrlstoreEnabled", false),
                 "Identity",
-                KuboJson.object("PeerID", String.valueOf(own.id())),
+                PlainJson.object("PeerID", String.valueOf(own.id())),
                 "Routing",
-                KuboJson.object(
+                PlainJson.object(
                         "Type", node.network().routing().map(NodeRouting::type).orElse("none")));
     }
 
@@ -197,6 +197,6 @@ final class NodeCommands {
                 throw new KuboApiException("failed to get config value: \"" + key + " not found\"");
             }
         }
-        Reply.single(call, KuboJson.object("Key", key, "Value", value));
+        Reply.single(call, PlainJson.object("Key", key, "Value", value));
     }
 }

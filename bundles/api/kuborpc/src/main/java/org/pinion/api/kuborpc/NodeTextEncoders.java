@@ -16,7 +16,7 @@ package org.pinion.api.kuborpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.pinion.api.common.KuboJson;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.config.internal.ByteSize;
 
 /** The text form of the commands that describe the node; see {@link TextEncoding}. */
@@ -40,7 +40,7 @@ final class NodeTextEncoders {
 
     static String id(KuboCall call, ResultView result) {
         if (!call.has("format")) {
-            return KuboJson.indented(result.value(), "\t") + "\n\n";
+            return PlainJson.text(result.value(), "\t") + "\n\n";
         }
         return call.option("format", "")
                 .replace("<id>", result.text("ID"))
@@ -72,7 +72,7 @@ final class NodeTextEncoders {
     }
 
     static String setting(ResultView value) {
-        return (value.value() instanceof String text ? text : KuboJson.indented(value.value(), "  ")) + "\n";
+        return (value.value() instanceof String text ? text : PlainJson.text(value.value(), "  ")) + "\n";
     }
 
     static String repoStat(KuboCall call, ResultView result) {

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.RequestDeadline;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.walk.DagWalkException;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
@@ -110,7 +110,7 @@ final class PinCommands {
                 pinned.add(cids.of(root));
             }
         }
-        out.end(KuboJson.object("Pins", pinned));
+        out.end(PlainJson.object("Pins", pinned));
     }
 
     /** With {@code offline=true}, refuses a pin whose blocks are not all here, because pinning would wait for them. */
@@ -196,7 +196,7 @@ final class PinCommands {
                 } catch (TimeoutException notYet) {
                     long blocks = node.network().traffic().blocksReceived() - before;
                     long bytes = node.network().traffic().bytesReceived() - bytesBefore;
-                    out.now(blocks <= 0 ? KuboJson.object() : KuboJson.object("Progress", blocks, "Bytes", bytes));
+                    out.now(blocks <= 0 ? PlainJson.object() : PlainJson.object("Progress", blocks, "Bytes", bytes));
                 }
             }
         }
@@ -230,7 +230,7 @@ final class PinCommands {
         for (Cid root : new LinkedHashSet<>(roots)) {
             pins.unpin(root, call);
         }
-        Reply.single(call, KuboJson.object("Pins", roots.stream().map(cids::of).toList()));
+        Reply.single(call, PlainJson.object("Pins", roots.stream().map(cids::of).toList()));
     }
 
     private void update(KuboCall call) throws IOException {
@@ -256,7 +256,7 @@ final class PinCommands {
                     pins.unpin(from, call);
                 }
             }
-            Reply.single(call, KuboJson.object("Pins", List.of(cids.of(from), cids.of(to))));
+            Reply.single(call, PlainJson.object("Pins", List.of(cids.of(from), cids.of(to))));
         }
     }
 }

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
@@ -113,11 +113,11 @@ final class PinListing {
             if (stream) {
                 values.put(
                         name.isEmpty()
-                                ? KuboJson.object("Cid", cids.of(cid), "Type", type)
-                                : KuboJson.object("Cid", cids.of(cid), "Name", name, "Type", type));
+                                ? PlainJson.object("Cid", cids.of(cid), "Type", type)
+                                : PlainJson.object("Cid", cids.of(cid), "Name", name, "Type", type));
                 return;
             }
-            keys.put(cids.of(cid), KuboJson.object("Type", type, "Name", name));
+            keys.put(cids.of(cid), PlainJson.object("Type", type, "Name", name));
             if (keys.size() > MAX_ROWS) {
                 throw new KuboApiException("there are more than " + MAX_ROWS + " pins; use stream=true");
             }
@@ -127,7 +127,7 @@ final class PinListing {
             if (stream) {
                 values.flush();
             } else {
-                Reply.single(call, keys.isEmpty() ? KuboJson.object() : KuboJson.object("Keys", keys));
+                Reply.single(call, keys.isEmpty() ? PlainJson.object() : PlainJson.object("Keys", keys));
             }
         }
     }

@@ -23,12 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.ipns.IpnsContents;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.names.IpnsRouting;
@@ -76,7 +76,7 @@ final class RecordCommands {
     }
 
     private static Object event(String extra, String id) {
-        return KuboJson.object("Extra", extra, "ID", id, "Responses", null, "Type", VALUE_EVENT);
+        return PlainJson.object("Extra", extra, "ID", id, "Responses", null, "Type", VALUE_EVENT);
     }
 
     private void routingGet(KuboCall call) throws IOException {
@@ -117,7 +117,7 @@ final class RecordCommands {
         PeerId name = name(call.queryArg("name"));
         IpfsPath value = IpnsContents.parse(put(call, name, "record").bytes()).value();
         Reply.single(
-                call, KuboJson.object("Name", IpnsNames.text(name), "Value", value == null ? "" : value.toString()));
+                call, PlainJson.object("Name", IpnsNames.text(name), "Value", value == null ? "" : value.toString()));
     }
 
     private IpnsRecord put(KuboCall call, PeerId name, String argument) throws IOException {
@@ -144,7 +144,7 @@ final class RecordCommands {
         IpfsPath value = contents.value();
         Instant validUntil = contents.validUntil();
         Duration ttl = contents.ttl();
-        Object entry = KuboJson.object(
+        Object entry = PlainJson.object(
                 "Value", value == null ? "" : value.toString(),
                 "ValidityType", contents.validityType(),
                 "Validity", validUntil == null ? null : goTime(validUntil),
@@ -152,7 +152,7 @@ final class RecordCommands {
                 "TTL", ttl == null ? null : ttl.toNanos());
         Reply.single(
                 call,
-                KuboJson.object(
+                PlainJson.object(
                         "Entry", entry,
                         "PbSize", record.length,
                         "SignatureType", contents.hasLegacyFields() ? "V1+V2" : "V2",
@@ -172,6 +172,6 @@ final class RecordCommands {
         } catch (IllegalArgumentException invalid) {
             reason = String.valueOf(invalid.getMessage());
         }
-        return KuboJson.object("Valid", reason.isEmpty(), "Reason", reason, "Name", IpnsNames.text(name));
+        return PlainJson.object("Valid", reason.isEmpty(), "Reason", reason, "Name", IpnsNames.text(name));
     }
 }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -29,6 +28,7 @@ import org.pinion.ipld.dag.walk.DagTraversal;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.dag.walk.VisitedCids;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.names.ResolveOptions;
@@ -56,14 +56,14 @@ final class RefCommands {
             boolean recursive = call.flag("recursive", true);
             IpfsPath path = call.resolveName(given, new ResolveOptions(recursive, true));
             if (named && !recursive) {
-                Reply.single(call, KuboJson.object("Path", path.toString()));
+                Reply.single(call, PlainJson.object("Path", path.toString()));
                 return;
             }
             ResolvedPath end = PathArgument.follow(path, blocks);
             String rest = end.remainder().isEmpty() ? "" : "/" + String.join("/", end.remainder());
             Reply.single(
                     call,
-                    KuboJson.object(
+                    PlainJson.object(
                             "Path",
                             path.namespace().prefix()
                                     + (named ? call.cids() : call.cids(path)).of(end.target())
@@ -77,7 +77,7 @@ final class RefCommands {
         try (Cursor<Cid> all = node.blocks().list()) {
             for (Cid cid = all.next(); cid != null; cid = all.next()) {
                 call.deadline().left();
-                out.put(KuboJson.object("Ref", cids.of(cid), "Err", ""));
+                out.put(PlainJson.object("Ref", cids.of(cid), "Err", ""));
             }
         }
         out.flush();
@@ -127,7 +127,7 @@ final class RefCommands {
         for (Edge edge = traversal.next(); edge != null; edge = traversal.next()) {
             boolean isNew = seen == null || seen.add(edge.cid());
             if (isNew) {
-                out.put(KuboJson.object("Ref", shown.text(edge), "Err", ""));
+                out.put(PlainJson.object("Ref", shown.text(edge), "Err", ""));
             }
             boolean descends = edge.level() < shown.depth();
             if (descends && seen != null) {

@@ -18,9 +18,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.Exchanges;
-import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.ResponseBody;
 import org.pinion.common.http.ByteRange;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.http.Exchange;
 
 /** Answers as Kubo gives them: one value, a stream of values, or bytes. Writes wait for the socket. For one thread. */
@@ -76,7 +76,7 @@ final class Reply {
         exchange.status(status).header("Content-Type", text ? "text/plain" : "application/json");
         byte[] line = text
                 ? message.getBytes(StandardCharsets.UTF_8)
-                : KuboJson.line(KuboJson.object("Message", message, "Code", 0, "Type", "error"));
+                : PlainJson.line(PlainJson.object("Message", message, "Code", 0, "Type", "error"));
         exchange.header("Content-Length", Integer.toString(line.length));
         Exchanges.await(exchange.write(ByteBuffer.wrap(line)));
     }

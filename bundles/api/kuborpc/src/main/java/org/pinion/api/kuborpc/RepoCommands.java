@@ -17,8 +17,8 @@ import java.io.IOException;
 import java.util.List;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.RepoStat;
 import org.pinion.spi.flow.Cursor;
@@ -39,7 +39,7 @@ final class RepoCommands {
                 Command.of("repo/verify", call -> VerifyCommands.repo(node, call)),
                 Command.of(
                         "repo/version",
-                        call -> Reply.single(call, KuboJson.object("Version", NodeCommands.REPO_VERSION))));
+                        call -> Reply.single(call, PlainJson.object("Version", NodeCommands.REPO_VERSION))));
     }
 
     private void stat(KuboCall call) throws IOException {
@@ -47,7 +47,7 @@ final class RepoCommands {
         RepoStat stat = EmbeddedNode.await(node.repo().stat(), call.deadline());
         Reply.single(
                 call,
-                KuboJson.object(
+                PlainJson.object(
                         "RepoSize",
                         stat.repoBytes(),
                         "StorageMax",
@@ -74,11 +74,11 @@ final class RepoCommands {
                     failures++;
                     lastError = one.error();
                     if (streamErrors) {
-                        out.put(KuboJson.object("Error", one.error()));
+                        out.put(PlainJson.object("Error", one.error()));
                     }
                 } else if (cid != null && !silent) {
                     listed = true;
-                    out.put(KuboJson.object("Key", KuboJson.object("/", cid.toString())));
+                    out.put(PlainJson.object("Key", PlainJson.object("/", cid.toString())));
                 }
             }
         }

@@ -19,10 +19,9 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.pinion.api.common.KuboJson;
 
 /**
- * Reads the fields of a command's result as {@link KuboJson} would write them. What is missing reads as empty or zero, like a
+ * Reads the fields of a command's result as {@link PlainJson} would write them. What is missing reads as empty or zero, like a
  * field that Kubo omits.
  */
 record ResultView(@Nullable Object value) {

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.BlockFetcher;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.api.common.ProviderStream;
 import org.pinion.ipld.dag.walk.DagWalker;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ipfsnode.NodeRouting;
 import org.pinion.spi.ipfsnode.NodeRouting.Announced;
@@ -65,13 +65,13 @@ final class RoutingCommands {
     }
 
     private static Map<String, @Nullable Object> event(int type, PeerId peer, List<Multiaddr> addresses) {
-        return KuboJson.object(
+        return PlainJson.object(
                 "Extra",
                 "",
                 "ID",
                 "",
                 "Responses",
-                List.of(KuboJson.object("Addrs", NodeCommands.texts(addresses), "ID", peer.toString())),
+                List.of(PlainJson.object("Addrs", NodeCommands.texts(addresses), "ID", peer.toString())),
                 "Type",
                 type);
     }
@@ -125,7 +125,7 @@ final class RoutingCommands {
         Reply.Values out = Reply.values(call);
         announce(call, cids -> {
             for (Cid cid : cids) {
-                out.put(KuboJson.object("Queued", cid.toString()));
+                out.put(PlainJson.object("Queued", cid.toString()));
             }
         });
         out.flush();
@@ -187,11 +187,11 @@ final class RoutingCommands {
         Instant last = announced.last();
         Reply.single(
                 call,
-                KuboJson.object(
+                PlainJson.object(
                         "Sweep",
                         null,
                         "Legacy",
-                        KuboJson.object(
+                        PlainJson.object(
                                 "TotalReprovides", announced.total(),
                                 "LastReprovideBatchSize", announced.together(),
                                 "ReprovideInterval", announced.interval().toNanos(),

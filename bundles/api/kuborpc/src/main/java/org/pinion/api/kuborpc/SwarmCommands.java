@@ -21,9 +21,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodeNetwork.Link;
@@ -47,7 +47,7 @@ final class SwarmCommands {
                 Command.of("swarm/addrs/listen", this::listen),
                 Command.of("bitswap/stat", this::bitswap, "verbose", "human"),
                 Command.of("stats/bitswap", this::bitswap, "verbose", "human"),
-                Command.of("bitswap/wantlist", call -> Reply.single(call, KuboJson.object("Keys", List.of()))));
+                Command.of("bitswap/wantlist", call -> Reply.single(call, PlainJson.object("Keys", List.of()))));
     }
 
     private void peers(KuboCall call) throws IOException {
@@ -56,12 +56,12 @@ final class SwarmCommands {
         boolean identify = all || call.flag("identify", false);
         List<Object> rows = new ArrayList<>();
         for (Link link : node.network().links()) {
-            Map<String, @Nullable Object> row = KuboJson.object(
+            Map<String, @Nullable Object> row = PlainJson.object(
                     "Addr", link.address().toString(), "Peer", link.peer().toString());
             if (identify) {
                 row.put(
                         "Identify",
-                        KuboJson.object(
+                        PlainJson.object(
                                 "ID", link.peer().toString(),
                                 "AgentVersion", link.agent(),
                                 "Protocols", link.protocols()));
@@ -71,7 +71,7 @@ final class SwarmCommands {
             }
             rows.add(row);
         }
-        Reply.single(call, KuboJson.object("Peers", rows.isEmpty() ? null : rows));
+        Reply.single(call, PlainJson.object("Peers", rows.isEmpty() ? null : rows));
     }
 
     private record Target(PeerId peer, List<Multiaddr> addresses) {}
@@ -107,7 +107,7 @@ final class SwarmCommands {
             }
             done.add("connect " + target.peer() + " success");
         }
-        Reply.single(call, KuboJson.object("Strings", done));
+        Reply.single(call, PlainJson.object("Strings", done));
     }
 
     private void disconnect(KuboCall call) throws IOException {
@@ -116,13 +116,13 @@ final class SwarmCommands {
             boolean was = node.network().disconnect(target.peer());
             done.add("disconnect " + target.peer() + (was ? " success" : " failure: conn not found"));
         }
-        Reply.single(call, KuboJson.object("Strings", done));
+        Reply.single(call, PlainJson.object("Strings", done));
     }
 
     private void addresses(KuboCall call) throws IOException {
         Map<String, @Nullable Object> rows = new LinkedHashMap<>();
         node.network().knownPeers().forEach((peer, known) -> rows.put(peer.toString(), NodeCommands.texts(known)));
-        Reply.single(call, KuboJson.object("Addrs", rows));
+        Reply.single(call, PlainJson.object("Addrs", rows));
     }
 
     private void local(KuboCall call) throws IOException {
@@ -132,13 +132,13 @@ final class SwarmCommands {
                 EmbeddedNode.await(node.connector().id(), call.deadline()).addresses()) {
             texts.add((whole ? address : address.withoutPeerId()).toString());
         }
-        Reply.single(call, KuboJson.object("Strings", texts));
+        Reply.single(call, PlainJson.object("Strings", texts));
     }
 
     private void listen(KuboCall call) throws IOException {
         Reply.single(
                 call,
-                KuboJson.object("Strings", NodeCommands.texts(node.network().listenAddresses())));
+                PlainJson.object("Strings", NodeCommands.texts(node.network().listenAddresses())));
     }
 
     private void bitswap(KuboCall call) throws IOException {
@@ -150,7 +150,7 @@ final class SwarmCommands {
                 .toList();
         Reply.single(
                 call,
-                KuboJson.object(
+                PlainJson.object(
                         "Wantlist", List.of(),
                         "Peers", peers,
                         "BlocksReceived", traffic.blocksReceived(),

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
-import org.pinion.api.common.KuboJson;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
@@ -83,7 +83,7 @@ final class VerifyCommands {
                 say("block " + cid + " was corrupt (its bytes are unreadable or do not match)");
             }
             seen++;
-            out.put(KuboJson.object("Msg", "", "Progress", seen));
+            out.put(PlainJson.object("Msg", "", "Progress", seen));
         }
 
         @Override
@@ -96,7 +96,7 @@ final class VerifyCommands {
         }
 
         void say(String message) throws IOException {
-            out.put(KuboJson.object("Msg", message, "Progress", 0));
+            out.put(PlainJson.object("Msg", message, "Progress", 0));
         }
     }
 
@@ -116,12 +116,12 @@ final class VerifyCommands {
         public void pin(Cid root, List<Cid> damaged) throws IOException {
             if (!damaged.isEmpty()) {
                 List<?> bad = damaged.stream()
-                        .map(cid -> KuboJson.object("Cid", cid.toString(), "Err", BAD_BLOCK))
+                        .map(cid -> PlainJson.object("Cid", cid.toString(), "Err", BAD_BLOCK))
                         .toList();
-                out.put(KuboJson.object("Cid", root.toString(), "Ok", false, "BadNodes", bad));
+                out.put(PlainJson.object("Cid", root.toString(), "Ok", false, "BadNodes", bad));
             } else if (verbose && integrity.recordedStatus(root) == IpfsPinStatus.RECURSIVE) {
                 // Kubo lists only recursive pins as intact
-                out.put(KuboJson.object("Cid", root.toString(), "Ok", true));
+                out.put(PlainJson.object("Cid", root.toString(), "Ok", true));
             }
         }
     }

@@ -13,9 +13,7 @@
  */
 package org.pinion.api.pinsvcapi;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -25,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.GlobalPinInfo;
@@ -189,19 +186,9 @@ record ListQuery(
     }
 
     private static Map<String, String> meta(String json) {
-        Map<String, String> meta = new TreeMap<>();
-        if (json.isEmpty()) {
-            return meta;
-        }
-        try (JsonParser parser = PinObject.JSON.createParser(json)) {
-            parser.nextToken();
-            PinObject.meta(parser, meta);
-            return meta;
-        } catch (JsonProcessingException e) {
-            throw PinObject.bad("parameter meta is not valid JSON: " + PinObject.firstLine(e.getOriginalMessage()));
-        } catch (IOException e) {
-            throw PinObject.bad("parameter meta cannot be read: " + e.getMessage());
-        }
+        return json.isEmpty()
+                ? Map.of()
+                : PinObject.meta(PinObject.object(json.getBytes(StandardCharsets.UTF_8), "parameter meta"));
     }
 
     private static int limit(String text) {

@@ -13,21 +13,16 @@
  */
 package org.pinion.api.pinsvcapi;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -47,54 +42,18 @@ record PinObject(Cid cid, String name, List<Multiaddr> origins, SortedMap<String
     /** The specification's limit. */
     static final int MAX_META = 1000;
 
-    private static final int MAX_NESTING = 16;
-    static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(MAX_NESTING).build())
-            .build();
-
     /**
      * Reads a request's body.
      *
      * @throws ClusterException {@code BAD_REQUEST} that names the field
      */
     static PinObject read(byte[] body) {
-        String cid = null;
-        String name = "";
-        List<Multiaddr> origins = new ArrayList<>();
-        SortedMap<String, String> meta = new TreeMap<>();
-        try (JsonParser parser = JSON.createParser(body)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw bad("the body is not a JSON object");
-            }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String field = parser.currentName();
-                JsonToken value = parser.nextToken();
-                if (value == JsonToken.VALUE_NULL) {
-                    continue;
-                }
-                switch (field) {
-                    case "cid" -> cid = text(parser, field);
-                    case "name" -> name = text(parser, field);
-                    case "origins" -> origins(parser, origins);
-                    case "meta" -> meta(parser, meta);
-                    default -> parser.skipChildren();
-                }
-            }
-            if (parser.currentToken() != JsonToken.END_OBJECT || parser.nextToken() != null) {
-                throw bad("the body goes on behind its JSON object");
-            }
-        } catch (JsonProcessingException e) {
-            throw bad("the body is not valid JSON: " + firstLine(e.getOriginalMessage()));
-        } catch (IOException e) {
-            throw bad("the body cannot be read: " + e.getMessage());
-        }
-        return checked(cid, name, origins, meta);
-    }
-
-    private static PinObject checked(
-            @Nullable String cid, String name, List<Multiaddr> origins, SortedMap<String, String> meta) {
-        if (cid == null || cid.isEmpty()) {
+        Map<String, @Nullable Object> fields = object(body, "the body");
+        String cid = text(fields.get("cid"), "cid");
+        String name = text(fields.get("name"), "name");
+        List<Multiaddr> origins = origins(Objects.requireNonNullElse(fields.get("origins"), List.of()));
+        SortedMap<String, String> meta = meta(Objects.requireNonNullElse(fields.get("meta"), Map.of()));
+        if (cid.isEmpty()) {
             throw bad("\"cid\" is missing");
         }
         int characters = name.codePointCount(0, name.length());
@@ -108,39 +67,48 @@ record PinObject(Cid cid, String name, List<Multiaddr> origins, SortedMap<String
         }
     }
 
-    private static String text(JsonParser parser, String field) throws IOException {
-        if (parser.currentToken() != JsonToken.VALUE_STRING) {
-            throw bad("\"" + field + "\" is not a string");
+    static Map<String, @Nullable Object> object(byte[] json, String what) {
+        try {
+            return PlainJson.readObject(json);
+        } catch (IllegalArgumentException e) {
+            throw bad(what + " is not valid JSON: " + e.getMessage());
         }
-        return parser.getText();
     }
 
-    private static void origins(JsonParser parser, List<Multiaddr> into) throws IOException {
-        if (parser.currentToken() != JsonToken.START_ARRAY) {
+    private static String text(@Nullable Object value, String field) {
+        if (value != null && !(value instanceof String)) {
+            throw bad("\"" + field + "\" is not a string");
+        }
+        return Objects.toString(value, "");
+    }
+
+    private static List<Multiaddr> origins(Object json) {
+        if (!(json instanceof List<?> items)) {
             throw bad("\"origins\" is not an array");
         }
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            String text = text(parser, "origins");
+        List<Multiaddr> origins = new ArrayList<>();
+        for (Object item : items) {
             try {
-                into.add(Multiaddr.parse(text));
+                origins.add(Multiaddr.parse(String.valueOf(item)));
             } catch (IllegalArgumentException e) {
-                throw bad("\"origins\" holds " + text + ", which is not a multiaddress: " + e.getMessage());
+                throw bad("\"origins\" holds " + item + ", which is not a multiaddress: " + e.getMessage());
             }
         }
+        return origins;
     }
 
     /** A JSON object whose values are strings. */
-    static void meta(JsonParser parser, Map<String, String> into) throws IOException {
-        if (parser.currentToken() != JsonToken.START_OBJECT) {
+    static SortedMap<String, String> meta(Object json) {
+        if (!(json instanceof Map<?, ?> fields)) {
             throw bad("\"meta\" is not an object");
         }
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String key = parser.currentName();
-            parser.nextToken();
-            into.put(key, text(parser, "meta." + key));
-            if (into.size() > MAX_META) {
-                throw bad("\"meta\" has more than " + MAX_META + " entries");
-            }
+        if (fields.size() > MAX_META) {
+            throw bad("\"meta\" has more than " + MAX_META + " entries");
+        }
+        try {
+            return PlainJson.strings(fields);
+        } catch (IllegalArgumentException e) {
+            throw bad("in \"meta\", " + e.getMessage());
         }
     }
 
@@ -157,32 +125,12 @@ record PinObject(Cid cid, String name, List<Multiaddr> origins, SortedMap<String
                 PinOptions.builder().name(name).origins(origins).metadata(meta).build());
     }
 
-    /** Writes the object; what is empty is left out. */
-    void write(JsonGenerator out) throws IOException {
-        out.writeStartObject();
-        out.writeStringField("cid", cid.toString());
-        if (!name.isEmpty()) {
-            out.writeStringField("name", name);
-        }
-        if (!origins.isEmpty()) {
-            out.writeArrayFieldStart("origins");
-            for (Multiaddr origin : origins) {
-                out.writeString(origin.toString());
-            }
-            out.writeEndArray();
-        }
-        if (!meta.isEmpty()) {
-            out.writeObjectFieldStart("meta");
-            for (Map.Entry<String, String> entry : meta.entrySet()) {
-                out.writeStringField(entry.getKey(), entry.getValue());
-            }
-            out.writeEndObject();
-        }
-        out.writeEndObject();
-    }
-
-    static String firstLine(String message) {
-        return message.lines().findFirst().orElse("not JSON");
+    /** The fields of the object; what is empty is left out. */
+    Map<String, @Nullable Object> json() {
+        Map<String, @Nullable Object> fields =
+                PlainJson.object("cid", cid, "name", name, "origins", origins, "meta", meta);
+        fields.values().removeAll(Arrays.asList("", List.of(), Map.of()));
+        return fields;
     }
 
     static ClusterException bad(String message) {

@@ -13,10 +13,6 @@
  */
 package org.pinion.api.pinsvcapi;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -27,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.http.Exchange;
@@ -77,71 +74,48 @@ final class PinStatusJson {
     }
 
     static CompletionStage<Void> send(Exchange exchange, int code, Status status) {
-        return send(exchange, code, out -> write(out, status));
+        return send(exchange, code, json(status));
     }
 
     /** A listing: how many pins there are, and the newest of them. */
     static CompletionStage<Void> send(Exchange exchange, long count, Collection<Status> results) {
-        return send(exchange, 200, out -> {
-            out.writeStartObject();
-            out.writeNumberField("count", count);
-            out.writeArrayFieldStart("results");
-            for (Status status : results) {
-                write(out, status);
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-        });
+        return send(
+                exchange,
+                200,
+                PlainJson.object(
+                        "count",
+                        count,
+                        "results",
+                        results.stream().map(PinStatusJson::json).toList()));
     }
 
     static CompletionStage<Void> error(Exchange exchange, int code, String reason, String details) {
-        return send(exchange, code, out -> {
-            out.writeStartObject();
-            out.writeObjectFieldStart("error");
-            out.writeStringField("reason", reason);
-            out.writeStringField("details", details);
-            out.writeEndObject();
-            out.writeEndObject();
-        });
+        return send(exchange, code, Map.of("error", PlainJson.object("reason", reason, "details", details)));
     }
 
-    static CompletionStage<Void> send(Exchange exchange, int code, Content content) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = PinObject.JSON.createGenerator(bytes)) {
-            content.write(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        bytes.write('\n');
+    static CompletionStage<Void> send(Exchange exchange, int code, Map<String, ?> fields) {
+        byte[] bytes = PlainJson.line(fields);
         exchange.status(code)
                 .header("Content-Type", "application/json")
-                .header("Content-Length", Integer.toString(bytes.size()));
-        return exchange.write(ByteBuffer.wrap(bytes.toByteArray()));
+                .header("Content-Length", Integer.toString(bytes.length));
+        return exchange.write(ByteBuffer.wrap(bytes));
     }
 
-    private static void write(JsonGenerator out, Status status) throws IOException {
-        out.writeStartObject();
-        out.writeStringField("requestid", status.requestId());
-        out.writeStringField("status", status.state().text());
-        out.writeStringField("created", Moments.text(status.created()));
-        out.writeFieldName("pin");
-        status.pin().write(out);
-        out.writeArrayFieldStart("delegates");
-        for (Multiaddr delegate : status.delegates()) {
-            out.writeString(delegate.toString());
-        }
-        out.writeEndArray();
-        out.writeObjectFieldStart("info");
-        out.writeStringField("source", "IPFS cluster API");
-        for (Map.Entry<String, String> entry : status.info().entrySet()) {
-            out.writeStringField(entry.getKey(), entry.getValue());
-        }
-        out.writeEndObject();
-        out.writeEndObject();
-    }
-
-    /** Writes a document. */
-    interface Content {
-        void write(JsonGenerator out) throws IOException;
+    private static Map<String, @Nullable Object> json(Status status) {
+        Map<String, @Nullable Object> info = PlainJson.object("source", "IPFS cluster API");
+        info.putAll(status.info());
+        return PlainJson.object(
+                "requestid",
+                status.requestId(),
+                "status",
+                status.state().text(),
+                "created",
+                Moments.text(status.created()),
+                "pin",
+                status.pin().json(),
+                "delegates",
+                status.delegates(),
+                "info",
+                info);
     }
 }

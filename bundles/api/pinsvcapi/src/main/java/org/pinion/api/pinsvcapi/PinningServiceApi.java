@@ -188,11 +188,7 @@ public final class PinningServiceApi implements HttpApi {
         String token = exchange.token(null)
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.UNAUTHORIZED, "no tokens: pinsvcapi.basic_auth_credentials has no users"));
-        return PinStatusJson.send(exchange, 200, out -> {
-            out.writeStartObject();
-            out.writeStringField("token", token);
-            out.writeEndObject();
-        });
+        return PinStatusJson.send(exchange, 200, Map.of("token", token));
     }
 
     private static CompletionStage<Void> health(Exchange exchange) {

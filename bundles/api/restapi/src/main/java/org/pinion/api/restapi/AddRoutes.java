@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.ContentAdds;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.RecordWriter;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.content.BlockLookup;
 import org.pinion.json.model.content.FoundBlocks;
@@ -238,7 +240,14 @@ final class AddRoutes {
 
         void write(JsonBuffer out, AddOutput.Added added) {
             boolean wasPinned = alreadyPinned != null && Objects.equals(alreadyPinned, added.cid());
-            out.value(json -> out.records().added(json, added, wasPinned, replaced));
+            Map<String, @Nullable Object> fields = RecordWriter.fields(added);
+            if (wasPinned) {
+                fields.put("already_pinned", true);
+            }
+            if (!replaced.isEmpty()) {
+                fields.put("replaced", new TreeMap<>(replaced));
+            }
+            out.json(fields);
         }
     }
 

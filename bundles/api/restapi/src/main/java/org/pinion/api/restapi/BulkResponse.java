@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.ClusterResponses;
 import org.pinion.lists.ListItem;
 import org.pinion.lists.ListReport;
 import org.pinion.spi.ClusterException;
@@ -72,7 +73,7 @@ final class BulkResponse {
         }
         if (!isQuiet) {
             JsonBuffer json = begin(line, outcome.pin().cid());
-            JsonRecords.pin(json.raw(",\"pin\":"), outcome.pin(), pinning);
+            json.raw(",\"pin\":").pin(outcome.pin(), pinning);
             if (change != null) {
                 json.raw(",\"change\":").quoted(key(change));
             }
@@ -120,8 +121,7 @@ final class BulkResponse {
 
     void failed(long line, @Nullable Cid cid, ClusterException failure) {
         failed++;
-        JsonRecords.error(
-                begin(line, cid).raw(",\"error\":"), failure.httpStatus(), String.valueOf(failure.getMessage()));
+        begin(line, cid).raw(",\"error\":").error(failure.httpStatus(), String.valueOf(failure.getMessage()));
         end();
         reportProgress();
     }
@@ -163,17 +163,27 @@ final class BulkResponse {
     }
 
     private void summary(boolean done, List<String> notes, Map<String, Long> fields) {
-        JsonBuffer json = out.buffer().raw("{\"summary\":{\"done\":").bool(done);
-        for (BulkChanges.Change change : BulkChanges.Change.values()) {
-            json.raw(',').quoted(key(change)).raw(':').number(changes.getOrDefault(change, 0L));
-        }
-        json.raw(",\"skipped\":").number(skipped).raw(",\"failed\":").number(failed);
-        json.raw(",\"left_out\":").number(leftOut).raw(",\"incomplete\":").bool(isIncomplete);
-        json.raw(",\"path_pins\":").number(pathPins);
-        json.raw(",\"skip_reasons\":").object(skipReasons, JsonBuffer::number);
-        json.raw(",\"fields\":").object(fields, JsonBuffer::number);
-        json.raw(",\"notes\":").array(notes, JsonBuffer::string).raw('}');
+        out.buffer()
+                .raw("{\"summary\":")
+                .json(new ClusterResponses.BulkSummary(
+                        done,
+                        count(BulkChanges.Change.ADDED),
+                        count(BulkChanges.Change.CHANGED),
+                        count(BulkChanges.Change.UNCHANGED),
+                        count(BulkChanges.Change.REMOVED),
+                        skipped,
+                        failed,
+                        leftOut,
+                        isIncomplete,
+                        pathPins,
+                        skipReasons,
+                        fields,
+                        notes));
         end();
+    }
+
+    private long count(BulkChanges.Change change) {
+        return changes.getOrDefault(change, 0L);
     }
 
     private JsonBuffer begin(long line, @Nullable Cid cid) {

@@ -19,7 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.pinion.common.Redaction;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -140,7 +142,7 @@ final class CheckedCall implements EndpointCall {
         if (body.length > MAX_BODY_BYTES) {
             throw new ClusterException(ErrorCode.TOO_LARGE, "body is larger than " + MAX_BODY_BYTES + " bytes");
         }
-        return JsonValues.readObject(body);
+        return readObject(body);
     }
 
     @Override
@@ -151,5 +153,18 @@ final class CheckedCall implements EndpointCall {
     @Override
     public boolean maySeeSecrets() {
         return SensitiveHandler.admits(exchange);
+    }
+
+    /**
+     * Reads a request body.
+     *
+     * @throws ClusterException {@code BAD_REQUEST} if it is not one JSON object
+     */
+    static Map<String, @Nullable Object> readObject(byte[] body) {
+        try {
+            return PlainJson.readObject(body);
+        } catch (IllegalArgumentException e) {
+            throw PinParameters.bad("error decoding request body: " + e.getMessage());
+        }
     }
 }

@@ -126,9 +126,9 @@ final class EventStreams implements AutoCloseable {
         out.raw("id: ").raw(logged.id()).raw("\nevent: ").raw(event.type());
         out.raw("\ndata: {\"at\":").time(logged.at());
         if (!event.fields().containsKey(EventSentences.MESSAGE)) {
-            JsonValues.field(out.raw(','), EventSentences.MESSAGE, EventSentences.of(event));
+            HandlerResults.field(out.raw(','), EventSentences.MESSAGE, EventSentences.of(event));
         }
-        event.fields().forEach((name, value) -> JsonValues.field(out.raw(','), name, value));
+        event.fields().forEach((name, value) -> HandlerResults.field(out.raw(','), name, value));
         out.raw("}\n\n");
     }
 

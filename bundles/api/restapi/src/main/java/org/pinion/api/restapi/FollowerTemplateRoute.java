@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.FollowerTemplate;
 import org.pinion.spi.config.internal.FollowerTemplates;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -58,16 +57,11 @@ final class FollowerTemplateRoute {
             throw forbidden(
                     "this request may have passed a proxy, because it lacks the header TE; use ipfs-cluster-ctl follower-template");
         }
-        return Replies.later(exchange, templates.call(FollowerTemplates::create), FollowerTemplateRoute::write);
+        return Replies.later(exchange, templates.call(FollowerTemplates::create), JsonBuffer::json);
     }
 
     private static ClusterException forbidden(String reason) {
         return new ClusterException(
                 ErrorCode.FORBIDDEN, "the follower template contains the cluster secret and " + reason);
-    }
-
-    private static void write(JsonBuffer out, FollowerTemplate template) {
-        out.raw("{\"template\":").string(template.json());
-        out.raw(",\"warnings\":").array(template.warnings(), JsonBuffer::string).raw('}');
     }
 }

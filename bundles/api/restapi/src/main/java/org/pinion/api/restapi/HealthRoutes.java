@@ -13,12 +13,19 @@
  */
 package org.pinion.api.restapi;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.pinion.json.ClusterResponses;
+import org.pinion.json.PlainJson;
+import org.pinion.json.RecordWriter;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.RepoGc;
@@ -84,7 +91,7 @@ final class HealthRoutes {
                         .permission(Permission.READ)
                         .response(Payload.json(Schemas.CONNECT_GRAPH))
                         .rawOf((self, exchange) ->
-                                Replies.later(exchange, self.peers.call(all -> all.graph()), JsonRecords::graph)),
+                                Replies.later(exchange, self.peers.call(all -> all.graph()), JsonBuffer::json)),
                 Endpoint.get("Alerts", "/health/alerts", "Lists the latest alerts, newest first")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
@@ -163,17 +170,12 @@ final class HealthRoutes {
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.UNAUTHORIZED,
                         "unauthorized: this API has no users: set basic_auth_credentials in service.json"));
-        return Replies.document(
-                exchange, 200, out -> out.raw("{\"token\":").quoted(token).raw('}'));
+        return Replies.json(exchange, Map.of("token", token));
     }
 
     private CompletionStage<Void> cluster(Exchange exchange) {
         ClusterHealth known = troubles.get();
-        return Replies.document(exchange, 200, out -> {
-            out.raw("{\"problems\":").array(known.problems(), JsonRecords::problem);
-            out.raw(",\"past\":").array(known.past(), JsonRecords::problem);
-            out.raw('}');
-        });
+        return Replies.json(exchange, new ClusterResponses.ClusterHealth(known.problems(), known.past()));
     }
 
     private CompletionStage<Void> raft(Exchange exchange) {
@@ -181,20 +183,31 @@ final class HealthRoutes {
         if (members == null) {
             throw new ClusterException(ErrorCode.NOT_FOUND, "this peer does not run raft");
         }
-        return Replies.later(exchange, members.state(), JsonRecords::quorum);
+        return Replies.later(exchange, members.state(), JsonBuffer::json);
     }
 
     private CompletionStage<Void> bandwidth(Exchange exchange) {
         Bandwidth counted = bandwidth.now(); // null when nothing counts the traffic
-        SortedMap<String, Bandwidth.Usage> usage = counted == null ? null : counted.byProtocol();
-        return Replies.document(exchange, 200, out -> JsonRecords.bandwidth(out, usage));
+        if (counted == null) {
+            return Replies.json(exchange, null);
+        }
+        SortedMap<String, Bandwidth.Usage> usage = new TreeMap<>(counted.byProtocol());
+        usage.replaceAll((protocol, one) -> new Bandwidth.Usage(
+                one.totalInBytes(), one.totalOutBytes(), rounded(one.rateIn()), rounded(one.rateOut())));
+        return Replies.json(exchange, usage);
+    }
+
+    private static double rounded(double bytesPerSecond) {
+        return new BigDecimal(bytesPerSecond, new MathContext(6))
+                .setScale(6, RoundingMode.HALF_UP)
+                .doubleValue();
     }
 
     private CompletionStage<Void> collect(Exchange exchange) {
         CompletionStage<List<RepoGc>> results = PinParameters.local(exchange.request())
                 ? health.call(all -> all.collectGarbageLocal()).thenApply(HealthRoutes::alone)
                 : health.call(all -> all.collectGarbage());
-        return Replies.later(exchange, results, JsonRecords::repoGc);
+        return Replies.later(exchange, results.thenApply(ClusterResponses.GlobalRepoGc::of), JsonBuffer::json);
     }
 
     /** The only peer that was asked: its failure is the failure of the request. */
@@ -206,33 +219,23 @@ final class HealthRoutes {
     }
 
     private CompletionStage<Void> alerts(Exchange exchange) {
-        return array(exchange, health.get().alerts(), JsonRecords::alert);
+        return Replies.json(exchange, health.get().alerts());
     }
 
     private CompletionStage<Void> metrics(Exchange exchange) {
         String name = exchange.request().variable("name");
-        return array(exchange, health.get().metrics(name), JsonRecords::metric);
+        return Replies.json(exchange, health.get().metrics(name));
     }
 
     private CompletionStage<Void> names(Exchange exchange) {
-        List<String> names = health.get().metricNames();
-        return Replies.document(exchange, 200, out -> JsonRecords.names(out, names));
+        return Replies.json(exchange, health.get().metricNames());
     }
 
     private CompletionStage<Void> components(Exchange exchange) {
         List<String> missing = missingParts();
         Components listed = installed.now();
         List<Row> rows = listed == null ? List.of() : listed.list();
-        SortedMap<String, String> reachable = reachable();
-        return Replies.document(exchange, 200, out -> {
-            out.raw("{\"ready\":").bool(missing.isEmpty());
-            JsonRecords.names(out.raw(",\"missing\":"), missing);
-            out.raw(",\"components\":").array(rows, JsonRecords::component);
-            if (!reachable.isEmpty()) {
-                out.raw(",\"reachability\":").object(reachable, JsonBuffer::string);
-            }
-            out.raw('}');
-        });
+        return Replies.json(exchange, new ClusterResponses.Readiness(missing.isEmpty(), missing, rows, reachable()));
     }
 
     /** Whether others can reach this peer, by its networks; those of which nobody knows are left out. */
@@ -261,18 +264,12 @@ final class HealthRoutes {
             // A new peer needs the ID to dial this one, and has no token.
             exchange.header("X-Pinion-Peer-Id", own.peerId().toString());
         }
-        return Replies.document(exchange, isReady ? 200 : ErrorCode.UNAVAILABLE.httpStatus(), out -> {
-            out.raw('{');
-            if (!isReady) {
-                out.raw("\"code\":").number(ErrorCode.UNAVAILABLE.httpStatus());
-                out.raw(",\"message\":").string("peer is not ready: " + String.join("; ", missing));
-                out.raw(',');
-            }
-            out.raw("\"ready\":").bool(isReady);
-            JsonRecords.names(out.raw(",\"missing\":"), missing);
-            out.raw(",\"problems\":").array(problems, JsonRecords::problem);
-            out.raw('}');
-        });
+        int status = isReady ? 200 : ErrorCode.UNAVAILABLE.httpStatus();
+        Map<String, @Nullable Object> fields = isReady
+                ? PlainJson.object()
+                : PlainJson.object("code", status, "message", "peer is not ready: " + String.join("; ", missing));
+        fields.putAll(RecordWriter.fields(new ClusterResponses.Ready(isReady, missing, problems)));
+        return Replies.document(exchange, status, out -> out.json(fields));
     }
 
     /** The texts of problems can name CIDs, which a cluster with authentication shows only to callers who see all pins. */
@@ -287,9 +284,5 @@ final class HealthRoutes {
         return all.stream()
                 .map(problem -> new Problem(problem.code(), "the role manage sees the details", problem.since()))
                 .toList();
-    }
-
-    private static <T> CompletionStage<Void> array(Exchange exchange, List<T> items, BiConsumer<JsonBuffer, T> item) {
-        return Replies.document(exchange, 200, out -> out.array(items, item));
     }
 }

@@ -25,11 +25,14 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.ClusterResponses;
 import org.pinion.json.GoJson;
+import org.pinion.json.PinForm;
 import org.pinion.json.PinJsonWriter;
 import org.pinion.json.RecordWriter;
 import org.pinion.json.Rfc3339;
+import org.pinion.spi.GlobalPinInfo;
+import org.pinion.spi.Pin;
 
 /**
  * Writes JSON as the reference does: compact, UTF-8, {@code <>&} escaped. A reused byte array, because lists of 200,000
@@ -63,7 +66,6 @@ final class JsonBuffer {
     private int size;
     private @Nullable JsonGenerator idle;
     private @Nullable PinJsonWriter pins;
-    private @Nullable RecordWriter records;
 
     JsonBuffer(int capacity) {
         this(capacity, LOCAL);
@@ -144,10 +146,6 @@ final class JsonBuffer {
                         : Rfc3339.format(when, zone.getRules().getOffset(when)));
     }
 
-    JsonBuffer peer(PeerId peer) {
-        return quoted(peer.toString());
-    }
-
     /** An array of these items. */
     <T> JsonBuffer array(Iterable<T> items, BiConsumer<JsonBuffer, T> item) {
         String separator = "";
@@ -200,12 +198,26 @@ final class JsonBuffer {
         return pins;
     }
 
-    /** The writer of other records, in this buffer's zone. */
-    RecordWriter records() {
-        if (records == null) {
-            records = new RecordWriter(zone.getRules()::getOffset);
-        }
-        return records;
+    /**
+     * A pin.
+     *
+     * @param submitted whether it is the answer to a pin call, which has other empty values than one read from the state
+     */
+    JsonBuffer pin(Pin pin, boolean submitted) {
+        return value(json -> pins().pin(json, pin, submitted ? PinForm.SUBMITTED : PinForm.STORED));
+    }
+
+    JsonBuffer status(GlobalPinInfo info) {
+        return value(json -> pins().status(json, info));
+    }
+
+    /** Any other response of a built-in endpoint; see {@link RecordWriter}. */
+    JsonBuffer json(@Nullable Object response) {
+        return value(json -> new RecordWriter(zone.getRules()::getOffset).write(json, response));
+    }
+
+    JsonBuffer error(int status, String message) {
+        return json(new ClusterResponses.ErrorResponse(status, message));
     }
 
     private void reserve(int more) {

@@ -36,7 +36,7 @@ record JsonHandlerAdapter(Endpoint endpoint, JsonHandler handler, Executors exec
         try {
             Object result = handler.respond(new CheckedCall(endpoint, exchange));
             if (endpoint.response().isLines()) {
-                return Replies.lines(executors, exchange, cursor(result), JsonValues::write);
+                return Replies.lines(executors, exchange, cursor(result), HandlerResults::write);
             }
             return result instanceof CompletionStage<?> later
                     ? later.thenCompose(value -> document(exchange, value))
@@ -50,7 +50,7 @@ record JsonHandlerAdapter(Endpoint endpoint, JsonHandler handler, Executors exec
     private static CompletionStage<Void> document(Exchange exchange, @Nullable Object value) {
         return value == null
                 ? Replies.empty(exchange)
-                : Replies.document(exchange, 200, out -> JsonValues.write(out, value));
+                : Replies.document(exchange, 200, out -> HandlerResults.write(out, value));
     }
 
     /** A refusal keeps the headers that its handler has set. The server would reset them, and log a 5xx as a fault. */

@@ -13,13 +13,12 @@
  */
 package org.pinion.api.restapi;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.PeerRemoval;
@@ -46,7 +45,6 @@ final class PeerRoutes {
     private final Part<PeerRemoval> removals;
     private final Part<PeerNames> names;
     private final Executors executors;
-    private final JsonFactory json = new JsonFactory();
 
     PeerRoutes(Parts parts, Executors executors) {
         peers = parts.of(Peers.class);
@@ -63,21 +61,20 @@ final class PeerRoutes {
                         .callerScoped()
                         .response(Payload.json(Schemas.PEER))
                         .rawOf((self, exchange) ->
-                                Replies.later(exchange, self.peers.call(all -> all.id()), JsonRecords::peer)),
+                                Replies.later(exchange, self.peers.call(all -> all.id()), JsonBuffer::json)),
                 Endpoint.get("Version", "/version", "Returns the version of this peer")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Payload.json(Schemas.VERSION))
-                        .rawOf((self, exchange) ->
-                                Replies.document(exchange, 200, out -> JsonRecords.version(out, Versions.FULL))),
+                        .rawOf((self, exchange) -> Replies.json(exchange, Map.of("version", Versions.FULL))),
                 Endpoint.get("Peers", "/peers", "Lists the peers of the cluster")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
                         .response(Payload.lines(Schemas.PEER))
                         .rawOf((self, exchange) -> Replies.lines(
-                                self.executors, exchange, self.peers.get().list(), JsonRecords::peer)),
+                                self.executors, exchange, self.peers.get().list(), JsonBuffer::json)),
                 Endpoint.get(
                                 "SettingDifferences",
                                 "/config/diff/{peer}",
@@ -119,13 +116,16 @@ final class PeerRoutes {
         if (body.length > MAX_BODY_BYTES) {
             throw PinParameters.bad("body is larger than " + MAX_BODY_BYTES + " bytes");
         }
-        PeerId peer = peer(peerText(body));
-        return Replies.later(exchange, peers.call(all -> all.add(peer)), JsonRecords::peer);
+        // Go matches keys in any case.
+        Map<String, @Nullable Object> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        fields.putAll(CheckedCall.readObject(body));
+        PeerId peer = peer(fields.get("peer_id") instanceof String text ? text : "");
+        return Replies.later(exchange, peers.call(all -> all.add(peer)), JsonBuffer::json);
     }
 
     private CompletionStage<Void> compare(Exchange exchange) {
         PeerId peer = peer(exchange.request().variable("peer"));
-        return Replies.later(exchange, peers.call(all -> all.compareSettings(peer)), JsonRecords::differences);
+        return Replies.later(exchange, peers.call(all -> all.compareSettings(peer)), JsonBuffer::json);
     }
 
     private CompletionStage<Void> remove(Exchange exchange) {
@@ -133,8 +133,7 @@ final class PeerRoutes {
         boolean force = flag(exchange, "force");
         boolean keepSecrets = flag(exchange, "keep-secrets");
         if (flag(exchange, "progress")) {
-            return Replies.lines(
-                    executors, exchange, removals.get().start(peer, force, keepSecrets), PeerRoutes::progress);
+            return Replies.lines(executors, exchange, removals.get().start(peer, force, keepSecrets), JsonBuffer::json);
         }
         if (!force && !keepSecrets) {
             return peers.call(all -> all.remove(peer)).thenCompose(done -> Replies.empty(exchange));
@@ -146,16 +145,6 @@ final class PeerRoutes {
 
     private static boolean flag(Exchange exchange, String name) {
         return StateRoutes.flag(exchange.request(), name);
-    }
-
-    private static void progress(JsonBuffer out, PeerRemoval.Progress progress) {
-        out.raw("{\"moved\":").number(progress.moved());
-        out.raw(",\"remaining\":").number(progress.remaining());
-        out.raw(",\"under_replicated\":").number(progress.underReplicated());
-        if (!progress.notice().isEmpty()) {
-            out.raw(",\"notice\":").string(progress.notice());
-        }
-        out.raw(",\"done\":").raw(Boolean.toString(progress.done())).raw('}');
     }
 
     private PeerId member(String idOrName) {
@@ -175,29 +164,6 @@ final class PeerRoutes {
             return PeerId.parse(text);
         } catch (IllegalArgumentException e) {
             throw PinParameters.bad("error decoding peer ID: " + e.getMessage());
-        }
-    }
-
-    private String peerText(byte[] body) {
-        try (JsonParser parser = json.createParser(body)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw PinParameters.bad("error decoding request body: not a JSON object");
-            }
-            String peer = "";
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                JsonToken value = parser.nextToken();
-                if (name.equalsIgnoreCase("peer_id") && value == JsonToken.VALUE_STRING) {
-                    peer = parser.getText();
-                } else {
-                    parser.skipChildren();
-                }
-            }
-            return peer;
-        } catch (JsonProcessingException e) {
-            throw JsonValues.malformed(e);
-        } catch (IOException e) {
-            throw PinParameters.bad("error decoding request body: " + e.getMessage());
         }
     }
 }

@@ -291,7 +291,7 @@ final class PinRoutes implements AutoCloseable {
                                     : unreported(pins.pin(pin))));
         }
         return pinset.call(exchange.caller(), permit, pins -> pins.pin(Pin.of(cid, options)))
-                .thenCompose(pin -> respond(exchange, cid, wait, out -> JsonRecords.pin(out, pin, true)));
+                .thenCompose(pin -> respond(exchange, cid, wait, out -> out.pin(pin, true)));
     }
 
     private CompletionStage<Void> merged(
@@ -300,7 +300,7 @@ final class PinRoutes implements AutoCloseable {
             if (result.alreadyPinned()) {
                 exchange.header(MergeParameters.ALREADY_PINNED, "true");
             }
-            return respond(exchange, result.pin().cid(), wait, out -> JsonRecords.pin(out, result.pin(), true));
+            return respond(exchange, result.pin().cid(), wait, out -> out.pin(result.pin(), true));
         });
     }
 
@@ -348,15 +348,14 @@ final class PinRoutes implements AutoCloseable {
 
     private CompletionStage<Void> unpin(Exchange exchange) {
         Cid cid = hash(exchange);
-        return Replies.later(
-                exchange, change(exchange, pins -> pins.unpin(cid)), (out, pin) -> JsonRecords.pin(out, pin, false));
+        return Replies.later(exchange, change(exchange, pins -> pins.unpin(cid)), (out, pin) -> out.pin(pin, false));
     }
 
     private CompletionStage<Void> unpinPath(Exchange exchange, String space) {
         IpfsPath path = path(exchange, space);
         CompletionStage<Pin> pin = change(
                 exchange, pins -> path.bareCid().map(pins::unpin).orElseGet(() -> pins.unpinPath(path.toString())));
-        return Replies.later(exchange, pin, (out, value) -> JsonRecords.pin(out, value, false));
+        return Replies.later(exchange, pin, (out, value) -> out.pin(value, false));
     }
 
     /** One change, for which the client and this thread wait. */

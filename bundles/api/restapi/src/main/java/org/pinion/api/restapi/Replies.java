@@ -48,12 +48,17 @@ final class Replies {
         return exchange.write(out.view());
     }
 
+    /** A successful response of a built-in endpoint. */
+    static CompletionStage<Void> json(Exchange exchange, @Nullable Object response) {
+        return document(exchange, 200, out -> out.json(response));
+    }
+
     /** The error response of the API. */
     static CompletionStage<Void> error(Exchange exchange, int status, String message) {
         if (status == ErrorCode.UNAVAILABLE.httpStatus()) {
             exchange.header("Retry-After", "1");
         }
-        return document(exchange, status, out -> JsonRecords.error(out, status, message));
+        return document(exchange, status, out -> out.error(status, message));
     }
 
     /** A document from a value that comes later. */

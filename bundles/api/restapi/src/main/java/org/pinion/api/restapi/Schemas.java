@@ -24,6 +24,31 @@ import static org.pinion.spi.endpoint.ApiSchema.choice;
 import static org.pinion.spi.endpoint.ApiSchema.mapOf;
 import static org.pinion.spi.endpoint.ApiSchema.oneOf;
 
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.ClusterResponses;
+import org.pinion.json.RecordShape;
+import org.pinion.spi.ConnectGraph;
+import org.pinion.spi.GlobalPinInfo;
+import org.pinion.spi.Metric;
+import org.pinion.spi.PeerInfo;
+import org.pinion.spi.PeerPinStatus;
+import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.adder.AddOutput;
+import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.cluster.PinsetImport;
+import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.cluster.internal.Bandwidth;
+import org.pinion.spi.cluster.internal.Components;
+import org.pinion.spi.config.FollowerTemplate;
+import org.pinion.spi.consensus.HistoryReport;
+import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.endpoint.ApiSchema;
 
 /** The schemas of the JSON that the built-in endpoints read and write. */
@@ -32,31 +57,43 @@ final class Schemas {
             .named("Cid");
     static final ApiSchema PEER_ID = STRING.named("PeerId");
     static final ApiSchema MULTIADDR = STRING.named("Multiaddr");
+    static final ApiSchema STATUS = choice(
+                    "undefined",
+                    "cluster_error",
+                    "pin_error",
+                    "unpin_error",
+                    "pinned",
+                    "pinning",
+                    "unpinning",
+                    "unpinned",
+                    "remote",
+                    "pin_queued",
+                    "unpin_queued",
+                    "sharded",
+                    "unexpectedly_unpinned")
+            .named("Status");
+
+    private static final Map<Type, ApiSchema> SCALARS = Map.ofEntries(
+            Map.entry(String.class, STRING),
+            Map.entry(int.class, INTEGER),
+            Map.entry(long.class, INTEGER),
+            Map.entry(Long.class, INTEGER),
+            Map.entry(double.class, NUMBER),
+            Map.entry(boolean.class, BOOLEAN),
+            Map.entry(Boolean.class, BOOLEAN),
+            Map.entry(Instant.class, TIME),
+            Map.entry(Cid.class, CID),
+            Map.entry(PeerId.class, PEER_ID),
+            Map.entry(Multiaddr.class, MULTIADDR),
+            Map.entry(TrackerStatus.class, STATUS),
+            Map.entry(Components.State.class, choice("active", "ready", "off", "waiting", "failed", "shadowed")));
+
     private static final ApiSchema PEER_IDS = arrayOf(PEER_ID).orNull();
     private static final ApiSchema ADDRESSES = arrayOf(MULTIADDR).orNull();
     private static final ApiSchema METADATA = mapOf(STRING).orNull();
-    static final ApiSchema ERROR =
-            OBJECT.field("code", INTEGER).field("message", STRING).named("Error");
+    static final ApiSchema ERROR = of(ClusterResponses.ErrorResponse.class);
     static final ApiSchema VERSION = OBJECT.field("version", STRING).named("Version");
-    static final ApiSchema IPFS_NODE = OBJECT.optionalField("id", PEER_ID)
-            .field("addresses", ADDRESSES)
-            .field("error", STRING)
-            .named("IPFSID");
-    static final ApiSchema PEER = OBJECT.field("id", PEER_ID)
-            .field("addresses", ADDRESSES)
-            .field("cluster_peers", PEER_IDS)
-            .field("cluster_peers_addresses", ADDRESSES)
-            .field("version", STRING)
-            .field("commit", STRING)
-            .field("rpc_protocol_version", STRING)
-            .field("error", STRING)
-            .field("ipfs", IPFS_NODE)
-            .field("peername", STRING)
-            .optionalField("problems", arrayOf(STRING).describedAs("The peer's problems; omitted if there are none"))
-            .optionalField(
-                    "reachability",
-                    STRING.describedAs("public, relayed or private, and the address; omitted if unknown"))
-            .named("ID");
+    static final ApiSchema PEER = of(PeerInfo.class);
     static final ApiSchema PEER_ADD = OBJECT.field("peer_id", PEER_ID).named("PeerAdd");
     private static final ApiSchema REPLACED = mapOf(STRING)
             .describedAs("With report=true: the former values of the replaced options")
@@ -84,174 +121,41 @@ final class Schemas {
             .optionalField("replaced", REPLACED)
             .optionalField("privacy", STRING.describedAs("In an export: private, or the fingerprint of a swarm key"))
             .named("Pin");
-    static final ApiSchema STATUS = choice(
-                    "undefined",
-                    "cluster_error",
-                    "pin_error",
-                    "unpin_error",
-                    "pinned",
-                    "pinning",
-                    "unpinning",
-                    "unpinned",
-                    "remote",
-                    "pin_queued",
-                    "unpin_queued",
-                    "sharded",
-                    "unexpectedly_unpinned")
-            .named("Status");
-    static final ApiSchema PIN_INFO_SHORT = OBJECT.field("peername", STRING)
-            .optionalField("ipfs_peer_id", PEER_ID)
-            .optionalField("ipfs_peer_addresses", arrayOf(MULTIADDR))
-            .field("status", STATUS)
-            .field("timestamp", TIME)
-            .field("error", STRING)
-            .field("attempt_count", INTEGER)
-            .field("priority_pin", BOOLEAN)
+    static final ApiSchema PIN_INFO_SHORT = of(PeerPinStatus.class)
             .optionalField(
                     "fetched_bytes",
                     INTEGER.describedAs("With size=true: the bytes so far, while the peer is fetching"))
             .optionalField("total_bytes", INTEGER.describedAs("The bytes that the fetch expects, if known"))
             .named("PinInfoShort");
-    static final ApiSchema GLOBAL_PIN_INFO = OBJECT.field("cid", CID)
-            .field("name", STRING)
-            .field("allocations", PEER_IDS)
-            .field("origins", ADDRESSES)
-            .field("created", TIME)
-            .field("metadata", METADATA)
-            .field("peer_map", mapOf(PIN_INFO_SHORT))
+    static final ApiSchema GLOBAL_PIN_INFO = of(GlobalPinInfo.class)
+            .optionalField("peer_map", mapOf(PIN_INFO_SHORT))
             .optionalField(
                     "size", INTEGER.orNull().describedAs("With size=true: the bytes of one copy; null if unknown"))
             .optionalField("size_estimated", BOOLEAN)
             .named("GlobalPinInfo");
-    static final ApiSchema ADDED_OUTPUT = OBJECT.field("name", STRING)
-            .field("cid", CID.orNull())
-            .optionalField("bytes", INTEGER)
-            .optionalField("size", INTEGER)
-            .optionalField("allocations", arrayOf(PEER_ID))
+    static final ApiSchema ADDED_OUTPUT = of(AddOutput.Added.class)
             .optionalField("already_pinned", BOOLEAN)
             .optionalField("replaced", REPLACED)
             .optionalField(
                     "version", STRING.describedAs("With replace=true, the number of the new version, such as v2"))
             .optionalField("message", STRING)
             .named("AddedOutput");
-    static final ApiSchema METRIC = OBJECT.field("name", STRING)
-            .field("peer", PEER_ID)
-            .field("value", STRING)
-            .field("expire", INTEGER)
-            .field("valid", BOOLEAN)
-            .field("weight", INTEGER)
-            .field("partitionable", BOOLEAN)
-            .field("received_at", INTEGER)
-            .named("Metric");
+    static final ApiSchema METRIC = of(Metric.class);
     static final ApiSchema ALERT = METRIC.field("triggered_at", TIME).named("Alert");
-    static final ApiSchema CONNECT_GRAPH = OBJECT.field("cluster_id", PEER_ID)
-            .field("id_to_peername", mapOf(STRING))
-            .field("ipfs_links", mapOf(arrayOf(PEER_ID)))
-            .field("cluster_links", mapOf(arrayOf(PEER_ID)))
-            .field("cluster_trust_links", mapOf(BOOLEAN))
-            .field("cluster_to_ipfs", mapOf(PEER_ID))
-            .named("ConnectGraph");
-    static final ApiSchema BANDWIDTH_BY_PROTOCOL = mapOf(OBJECT.field("total_in", INTEGER)
-                    .field("total_out", INTEGER)
-                    .field("rate_in", NUMBER)
-                    .field("rate_out", NUMBER)
-                    .named("BandwidthUsage"))
-            .orNull()
-            .named("BandwidthByProtocol");
-    static final ApiSchema GLOBAL_REPO_GC = OBJECT.field(
-                    "peer_map",
-                    mapOf(OBJECT.field("peer", PEER_ID)
-                            .field("peername", STRING)
-                            .field(
-                                    "keys",
-                                    arrayOf(OBJECT.field("key", CID.orNull()).optionalField("error", STRING)))
-                            .optionalField("error", STRING)
-                            .optionalField("more", INTEGER.describedAs("Removed blocks that are not listed in keys"))
-                            .optionalField(
-                                    "held_back",
-                                    INTEGER.describedAs(
-                                            "Recently added blocks that are kept because their pin may follow"))))
-            .named("GlobalRepoGC");
-    static final ApiSchema COMPONENT = OBJECT.field("type", STRING)
-            .field("implementation", STRING)
-            .field("bundle", STRING)
-            .field("bundle_id", INTEGER)
-            .field("state", choice("active", "ready", "off", "waiting", "failed", "shadowed"))
-            .field("since", TIME)
-            .field("reason", STRING)
-            .named("Component");
-    static final ApiSchema READINESS = OBJECT.field("ready", BOOLEAN)
-            .field("missing", arrayOf(STRING))
-            .field("components", arrayOf(COMPONENT))
-            .optionalField(
-                    "reachability",
-                    mapOf(STRING).describedAs("Reachability on the networks cluster and ipfs; omitted if unknown"))
-            .named("Readiness");
-    static final ApiSchema PROBLEM = OBJECT.field("code", STRING)
-            .field("text", STRING)
-            .field("since", TIME)
-            .named("Problem");
-    static final ApiSchema READY = OBJECT.field("ready", BOOLEAN)
-            .field("missing", arrayOf(STRING))
-            .field("problems", arrayOf(PROBLEM))
-            .named("Ready");
-    static final ApiSchema CLUSTER_PROBLEM = OBJECT.field("peer", PEER_ID)
-            .field("peername", STRING)
-            .field("code", STRING.describedAs("A stable identifier"))
-            .field("text", STRING.describedAs("The problem and its remedy"))
-            .field("since", TIME)
-            .optionalField("until", TIME)
-            .named("ClusterProblem");
-    static final ApiSchema CLUSTER_HEALTH = OBJECT.field(
-                    "problems", arrayOf(CLUSTER_PROBLEM).describedAs("Current problems, oldest first"))
-            .field("past", arrayOf(CLUSTER_PROBLEM).describedAs("Resolved problems, latest first"))
-            .named("ClusterHealth");
-    static final ApiSchema QUORUM = OBJECT.field("term", INTEGER)
-            .field("leader", STRING)
-            .field(
-                    "members",
-                    arrayOf(OBJECT.field("peer", PEER_ID)
-                            .field("last_index", INTEGER)
-                            .field("applied_index", INTEGER)
-                            .field("snapshot_index", INTEGER)
-                            .field("lag", INTEGER)
-                            .field("error", STRING)))
-            .named("Quorum");
+    static final ApiSchema CONNECT_GRAPH = of(ConnectGraph.class);
+    static final ApiSchema BANDWIDTH_BY_PROTOCOL =
+            mapOf(of(Bandwidth.Usage.class)).orNull().named("BandwidthByProtocol");
+    static final ApiSchema GLOBAL_REPO_GC =
+            of(ClusterResponses.GlobalRepoGc.class).named("GlobalRepoGC");
+    static final ApiSchema READINESS = of(ClusterResponses.Readiness.class);
+    static final ApiSchema READY = of(ClusterResponses.Ready.class);
+    static final ApiSchema CLUSTER_HEALTH = of(ClusterResponses.ClusterHealth.class);
+    static final ApiSchema QUORUM = of(QuorumState.class);
     static final ApiSchema TOKEN = OBJECT.field("token", STRING).named("Token");
-    static final ApiSchema COMPACTED = OBJECT.field(
-                    "changes", INTEGER.describedAs("Batches of changes that are pruned"))
-            .field("marks", INTEGER.describedAs("Tombstones that are pruned"))
-            .field("bytes", INTEGER.describedAs("Their approximate size"))
-            .field(
-                    "needs",
-                    arrayOf(OBJECT.field("peer", PEER_ID).field("reason", STRING))
-                            .describedAs("Peers that may still need them"))
-            .named("Compacted");
-    static final ApiSchema IMPORTED = OBJECT.field("added", INTEGER)
-            .field("changed", INTEGER)
-            .field("unchanged", INTEGER)
-            .field("removed", INTEGER)
-            .field("expired", INTEGER.describedAs("Expired pins, which are not imported"))
-            .field("left_out", INTEGER.describedAs("Invalid lines that were skipped"))
-            .field("reasons", arrayOf(STRING).describedAs("The reasons for the first 100 skipped lines"))
-            .field("done", BOOLEAN.describedAs("Whether this is the result"))
-            .optionalField(
-                    "not_restored",
-                    arrayOf(OBJECT.field("label", STRING)
-                                    .field("reason", STRING)
-                                    .field(
-                                            "up_to_records",
-                                            BOOLEAN.describedAs("Whether an import of the records decides it again")))
-                            .describedAs(
-                                    "The keys, versions and requests that have not returned, since the previous line"))
-            .named("Imported");
-    static final ApiSchema FOLLOWER_TEMPLATE = OBJECT.field("template", STRING.describedAs("The text of the file"))
-            .field("warnings", arrayOf(STRING).describedAs("What to check before publishing it"))
-            .named("FollowerTemplate");
-    static final ApiSchema SETTING_DIFFERENCE = OBJECT.field("key", STRING)
-            .field("here", STRING.describedAs("The value on this peer, as JSON; empty if it has none"))
-            .field("there", STRING.describedAs("The value on the other peer"))
-            .named("SettingDifference");
+    static final ApiSchema COMPACTED = of(HistoryReport.class);
+    static final ApiSchema IMPORTED = of(PinsetImport.Progress.class);
+    static final ApiSchema FOLLOWER_TEMPLATE = of(FollowerTemplate.class);
+    static final ApiSchema SETTING_DIFFERENCE = of(SettingDifference.class);
     static final ApiSchema BULK_ITEM = oneOf(
                     CID,
                     OBJECT.field("cid", CID)
@@ -270,20 +174,7 @@ final class Schemas {
             .describedAs(
                     "A CID as a JSON string, or an object with a CID and pin options. The body can also be plain text, CSV or a JSON document")
             .named("BulkItem");
-    static final ApiSchema BULK_SUMMARY = OBJECT.field("done", BOOLEAN)
-            .field("added", INTEGER)
-            .field("changed", INTEGER)
-            .field("unchanged", INTEGER)
-            .field("removed", INTEGER)
-            .field("skipped", INTEGER)
-            .field("failed", INTEGER)
-            .field("left_out", INTEGER.describedAs("The failures that are CIDs in a field that has to be chosen"))
-            .field("incomplete", BOOLEAN.describedAs("Whether one failure is that the list lacks pages of an export"))
-            .field("path_pins", INTEGER.describedAs("Direct pins that were added or strengthened along listed paths"))
-            .field("skip_reasons", ApiSchema.mapOf(INTEGER))
-            .field("fields", ApiSchema.mapOf(INTEGER).describedAs("The number of CIDs in each of the first 20 fields"))
-            .field("notes", ApiSchema.arrayOf(STRING))
-            .named("BulkSummary");
+    static final ApiSchema BULK_SUMMARY = of(ClusterResponses.BulkSummary.class);
     static final ApiSchema BULK_RESULT = OBJECT.optionalField(
                     "line", INTEGER.with("minimum", 1).describedAs("Absent only in a summary"))
             .optionalField("cid", CID)
@@ -293,12 +184,30 @@ final class Schemas {
             .optionalField("summary", BULK_SUMMARY)
             .optionalField("error", ERROR)
             .named("BulkResult");
-    static final ApiSchema REMOVAL_PROGRESS = OBJECT.field("moved", INTEGER)
-            .field("remaining", INTEGER)
-            .field("under_replicated", INTEGER)
-            .field("done", BOOLEAN)
-            .optionalField("notice", STRING)
-            .named("RemovalProgress");
+    static final ApiSchema REMOVAL_PROGRESS = of(PeerRemoval.Progress.class);
 
     private Schemas() {}
+
+    private static ApiSchema of(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            Type[] arguments = generic.getActualTypeArguments();
+            return generic.getRawType() == List.class ? arrayOf(of(arguments[0])) : mapOf(of(arguments[1]));
+        }
+        ApiSchema scalar = SCALARS.get(type);
+        if (scalar != null) {
+            return scalar;
+        }
+        RecordShape shape = RecordShape.of((Class<?>) type);
+        ApiSchema object = OBJECT;
+        for (RecordShape.Field field : shape.fields()) {
+            ApiSchema schema = of(field.type());
+            // Go writes other values that are not set as empty ones.
+            if (field.nullable() && (field.type() == Cid.class || field.type() instanceof ParameterizedType)) {
+                schema = schema.orNull();
+            }
+            schema = field.description().isEmpty() ? schema : schema.describedAs(field.description());
+            object = field.optional() ? object.optionalField(field.key(), schema) : object.field(field.key(), schema);
+        }
+        return object.named(shape.schemaName());
+    }
 }

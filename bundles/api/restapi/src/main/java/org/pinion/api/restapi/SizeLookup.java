@@ -66,7 +66,7 @@ final class SizeLookup {
     /** Writes a stored pin, with its size if there is a lookup. */
     static BiConsumer<JsonBuffer, Pin> pins(@Nullable SizeLookup lookup) {
         if (lookup == null) {
-            return (out, pin) -> JsonRecords.pin(out, pin, false);
+            return (out, pin) -> out.pin(pin, false);
         }
         return (out, pin) -> {
             Sized<Pin> sized = new Sized<>(pin, lookup.reports.sizeOf(pin.cid()).orElse(null), Map.of());
@@ -77,7 +77,7 @@ final class SizeLookup {
     /** Writes a status, with its size and progress if there is a lookup. */
     static BiConsumer<JsonBuffer, GlobalPinInfo> statuses(@Nullable SizeLookup lookup) {
         if (lookup == null) {
-            return JsonRecords::status;
+            return JsonBuffer::status;
         }
         return (out, info) -> {
             Sized<GlobalPinInfo> sized = lookup.sized(info);

@@ -171,7 +171,7 @@ final class StateRoutes {
         check(request, List.of(REPLACE, PARTIAL, DRY_RUN));
         PinsetImport.Wishes wishes =
                 new PinsetImport.Wishes(flag(request, REPLACE), flag(request, PARTIAL), flag(request, DRY_RUN));
-        return Replies.lines(executors, exchange, imports.get().start(exchange.body(), wishes), JsonRecords::imported);
+        return Replies.lines(executors, exchange, imports.get().start(exchange.body(), wishes), JsonBuffer::json);
     }
 
     private CompletionStage<Void> compact(Exchange exchange) {
@@ -182,8 +182,7 @@ final class StateRoutes {
             throw new ClusterException(
                     ErrorCode.NOT_FOUND, "this peer has no history to compact: its consensus is not crdt");
         }
-        return Replies.later(
-                exchange, kept.compact(flag(request, DRY_RUN), flag(request, FORCE)), JsonRecords::compacted);
+        return Replies.later(exchange, kept.compact(flag(request, DRY_RUN), flag(request, FORCE)), JsonBuffer::json);
     }
 
     /** A misspelt "dry-run" must not change anything. */

@@ -229,7 +229,7 @@ final class StatusRoutes {
             return Replies.document(
                     exchange, 200, out -> SizeLookup.statuses(lookup).accept(out, info));
         }
-        return Replies.later(exchange, status, JsonRecords::status);
+        return Replies.later(exchange, status, JsonBuffer::status);
     }
 
     /** The reference's clients poll this route for {@code --wait} and give up at any error, so one dead member would fail them all. */
@@ -259,7 +259,7 @@ final class StatusRoutes {
                 ask(exchange.caller(), PinParameters.local(exchange.request()), InlinePermit.NONE);
         CompletionStage<GlobalPinInfo> status =
                 reconciler.call(tracker -> tracker.reconcile(cid)).thenCompose(compared -> ask.apply(cid));
-        return Replies.later(exchange, status, JsonRecords::status);
+        return Replies.later(exchange, status, JsonBuffer::status);
     }
 
     private CompletionStage<Void> recover(Exchange exchange) {
@@ -267,7 +267,7 @@ final class StatusRoutes {
         CompletionStage<GlobalPinInfo> status = PinParameters.local(exchange.request())
                 ? statuses.call(exchange.caller(), all -> all.recoverLocal(cid)).thenApply(GlobalPinInfo::of)
                 : statuses.call(exchange.caller(), all -> all.recover(cid));
-        return Replies.later(exchange, status, JsonRecords::status);
+        return Replies.later(exchange, status, JsonBuffer::status);
     }
 
     private CompletionStage<Void> recoverAll(Exchange exchange) {
@@ -275,7 +275,7 @@ final class StatusRoutes {
         Cursor<GlobalPinInfo> infos = PinParameters.local(exchange.request())
                 ? statuses.recoverAllLocal().map(GlobalPinInfo::of)
                 : statuses.recoverAll();
-        return Replies.lines(executors, exchange, infos, JsonRecords::status);
+        return Replies.lines(executors, exchange, infos, JsonBuffer::status);
     }
 
     /** Compares this peer's tracker with its IPFS node and gives what is in error on the peers. */
@@ -285,7 +285,7 @@ final class StatusRoutes {
                 executors,
                 exchange,
                 all(exchange.caller(), PinParameters.local(exchange.request()), OUT_OF_SYNC, null),
-                JsonRecords::status);
+                JsonBuffer::status);
     }
 
     /** Statuses of several CIDs, a bounded number asked for at once, in the order they come; failures come last. */

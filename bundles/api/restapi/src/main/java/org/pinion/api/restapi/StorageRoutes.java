@@ -87,7 +87,7 @@ final class StorageRoutes implements AutoCloseable {
                         exchange,
                         cid,
                         timeout,
-                        status -> line(exchange, out -> JsonValues.write(out, report(cid, status))))
+                        status -> line(exchange, out -> HandlerResults.write(out, report(cid, status))))
                 .thenRun(() -> exchange.trailer(Replies.STREAM_ERROR, ""));
     }
 
@@ -151,7 +151,7 @@ final class StorageRoutes implements AutoCloseable {
 
     private static CompletionStage<Void> explain(Exchange exchange, ClusterException failure) {
         return exchange.isCommitted()
-                ? line(exchange, out -> JsonRecords.error(out, failure.httpStatus(), failure.getMessage()))
+                ? line(exchange, out -> out.error(failure.httpStatus(), failure.getMessage()))
                         .thenCompose(sent -> CompletableFuture.failedFuture(failure))
                 : CompletableFuture.failedFuture(failure);
     }

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.ContentAdds;
 import org.pinion.api.common.pins.StorageWaits;
+import org.pinion.json.RecordWriter;
 import org.pinion.json.model.names.PublishProgress;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.adder.AddOutput;
@@ -142,16 +143,16 @@ final class VersionedAdd implements ContentAdds.SwitchListener {
         } catch (ClusterException e) {
             // The trailer of a stream has no status.
             if (exchange.isCommitted()) {
-                JsonRecords.error(held, e.httpStatus(), e.getMessage());
+                held.error(e.httpStatus(), e.getMessage());
                 held.raw('\n');
                 flush();
             }
             throw e;
         }
-        AddOutput.Added root = Objects.requireNonNull(last);
-        String message = result.message() + (result.hint() == null ? "" : ". " + result.hint());
-        held.value(json -> held.records().addedVersion(json, root, Objects.requireNonNull(result.version()), message))
-                .raw('\n');
+        Map<String, @Nullable Object> root = RecordWriter.fields(Objects.requireNonNull(last));
+        root.put("version", Objects.requireNonNull(result.version()));
+        root.put("message", result.message() + (result.hint() == null ? "" : ". " + result.hint()));
+        held.json(root).raw('\n');
         beginResponse.run();
         return exchange.write(held.view());
     }
@@ -160,8 +161,7 @@ final class VersionedAdd implements ContentAdds.SwitchListener {
         AddOutput.Added previous = last;
         last = line;
         if (previous != null) {
-            held.value(json -> held.records().added(json, previous, false, Map.of()))
-                    .raw('\n');
+            held.json(previous).raw('\n');
             if (held.size() >= MAX_HELD_BYTES
                     || isSilentFor(exchange.isCommitted() ? FLUSH_INTERVAL : StorageWaits.KEEP_ALIVE)) {
                 flush();

@@ -73,7 +73,7 @@ class FormsTest {
             for (int i = 0; i < 200; i++) {
                 PeerId peer =
                         PeerId.ofBytes(Multihash.sha256(new byte[] {(byte) i}).bytes());
-                out.peer(peer).time(NOW.plusSeconds(i / 2));
+                out.json(peer).time(NOW.plusSeconds(i / 2));
                 expected.append('"').append(peer).append('"');
                 expected.append('"').append(NOW.plusSeconds(i / 2)).append('"');
             }

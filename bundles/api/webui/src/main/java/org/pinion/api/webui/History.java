@@ -13,16 +13,19 @@
  */
 package org.pinion.api.webui;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
@@ -169,30 +172,24 @@ final class History {
                 .findFirst()
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.BAD_REQUEST, "parameter window invalid: \"" + name + "\" is not 1h, 24h or 7d"));
-        return Json.answer(exchange, out -> write(out, window));
+        return ConsoleBodies.answer(exchange, json(window));
     }
 
-    private synchronized void write(JsonGenerator out, Rings.Window window) throws IOException {
-        out.writeNumberField("step", window.stepSeconds());
-        out.writeNumberField("end", last * Rings.STEP);
-        out.writeArrayFieldStart("series");
-        for (Map.Entry<Subject, Rings> one : rings.entrySet()) {
-            out.writeStartObject();
-            out.writeStringField("name", one.getKey().name);
-            out.writeStringField("peer", one.getKey().peer);
-            out.writeArrayFieldStart("values");
-            for (double value : one.getValue().upTo(last, window)) {
-                if (Double.isNaN(value)) {
-                    out.writeNull();
-                } else if (value == Math.rint(value)) {
-                    out.writeNumber((long) value);
-                } else {
-                    out.writeNumber(value);
-                }
-            }
-            out.writeEndArray();
-            out.writeEndObject();
+    private synchronized Map<String, ?> json(Rings.Window window) {
+        List<Object> series = new ArrayList<>();
+        rings.forEach((subject, ring) -> {
+            List<?> values = Arrays.stream(ring.upTo(last, window))
+                    .mapToObj(History::json)
+                    .toList();
+            series.add(PlainJson.object("name", subject.name, "peer", subject.peer, "values", values));
+        });
+        return PlainJson.object("step", window.stepSeconds(), "end", last * Rings.STEP, "series", series);
+    }
+
+    private static @Nullable Number json(double value) {
+        if (value == Math.rint(value)) {
+            return (long) value;
         }
-        out.writeEndArray();
+        return Double.isNaN(value) ? null : value;
     }
 }

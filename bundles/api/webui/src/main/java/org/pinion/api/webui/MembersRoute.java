@@ -13,9 +13,11 @@
  */
 package org.pinion.api.webui;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
@@ -37,16 +39,11 @@ final class MembersRoute {
         PeerNames known = names.get();
         Consensus running = consensus.now();
         Optional<PeerId> leader = running == null ? Optional.empty() : running.leader();
-        return Json.answer(exchange, out -> {
-            out.writeStringField("leader", leader.map(PeerId::toString).orElse(""));
-            out.writeArrayFieldStart("members");
-            for (PeerId member : known.members()) {
-                out.writeStartObject();
-                out.writeStringField("id", member.toString());
-                out.writeStringField("name", known.name(member));
-                out.writeEndObject();
-            }
-            out.writeEndArray();
-        });
+        List<?> members = known.members().stream()
+                .map(member -> PlainJson.object("id", member, "name", known.name(member)))
+                .toList();
+        return ConsoleBodies.answer(
+                exchange,
+                PlainJson.object("leader", leader.map(PeerId::toString).orElse(""), "members", members));
     }
 }

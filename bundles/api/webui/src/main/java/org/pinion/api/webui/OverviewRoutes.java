@@ -13,11 +13,14 @@
  */
 package org.pinion.api.webui;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.pinion.ipld.multiformats.Multiaddr;
+import org.jspecify.annotations.Nullable;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
@@ -80,40 +83,34 @@ final class OverviewRoutes {
         PinState pins = seesAll ? state.now() : null;
         PinTracker tracking = seesAll ? tracker.now() : null;
         ConsoleSettings.Rules now = rules.apply(exchange.caller());
-        return Json.answer(exchange, out -> {
-            out.writeStringField("version", Versions.FULL);
-            if (pins != null) {
-                out.writeNumberField("pins", pins.size());
-            }
-            if (tracking != null) {
-                out.writeNumberField("queued", tracking.pinQueueSize());
-            }
-            out.writeStringField("gateway_url", now.gateway());
-            out.writeBooleanField("gateway_needs_token", gatewayNeedsToken());
-            out.writeArrayFieldStart("gateways");
-            for (HttpListening listening : listeners.all()) {
-                if (listening.api().equals(GATEWAY)) {
-                    for (Multiaddr address : listening.addresses()) {
-                        out.writeString(address.toString());
-                    }
-                }
-            }
-            out.writeEndArray();
-            out.writeStringField("obstacle", now.obstacle());
-        });
+        Map<String, @Nullable Object> fields = PlainJson.object("version", Versions.FULL);
+        if (pins != null) {
+            fields.put("pins", pins.size());
+        }
+        if (tracking != null) {
+            fields.put("queued", tracking.pinQueueSize());
+        }
+        fields.put("gateway_url", now.gateway());
+        fields.put("gateway_needs_token", gatewayNeedsToken());
+        fields.put(
+                "gateways",
+                listeners.all().stream()
+                        .filter(listening -> listening.api().equals(GATEWAY))
+                        .flatMap(listening -> listening.addresses().stream())
+                        .toList());
+        fields.put("obstacle", now.obstacle());
+        return ConsoleBodies.answer(exchange, fields);
     }
 
     /** The rows of the pin list, which leaves out shards and the pins of objects. No counter has that number, so a large pin set gets only its size. */
     private CompletionStage<Void> pinCount(Exchange exchange) {
         PinState pins = state.get();
         long all = pins.size();
-        OptionalLong listed = all > MAX_COUNTED_PINS ? OptionalLong.empty() : OptionalLong.of(countListed(pins));
-        return Json.answer(exchange, out -> {
-            out.writeNumberField("all", all);
-            if (listed.isPresent()) {
-                out.writeNumberField("listed", listed.getAsLong());
-            }
-        });
+        return ConsoleBodies.answer(
+                exchange,
+                all > MAX_COUNTED_PINS
+                        ? Map.of("all", all)
+                        : PlainJson.object("all", all, "listed", countListed(pins)));
     }
 
     private static long countListed(PinState pins) {
@@ -135,12 +132,10 @@ final class OverviewRoutes {
     private CompletionStage<Void> space(Exchange exchange) {
         OptionalLong usable = space.get().usableBytes();
         ClusterSettings settings = config.get().settings();
-        return Json.answer(exchange, out -> {
-            if (usable.isPresent()) {
-                out.writeNumberField("usable_bytes", usable.getAsLong());
-            }
-            out.writeNumberField("replication_factor_min", settings.replicationMin());
-            out.writeNumberField("replication_factor_max", settings.replicationMax());
-        });
+        Map<String, Number> fields = new LinkedHashMap<>();
+        usable.ifPresent(bytes -> fields.put("usable_bytes", bytes));
+        fields.put("replication_factor_min", settings.replicationMin());
+        fields.put("replication_factor_max", settings.replicationMax());
+        return ConsoleBodies.answer(exchange, fields);
     }
 }

@@ -13,14 +13,13 @@
  */
 package org.pinion.api.webui;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.part.Part;
@@ -43,15 +42,11 @@ final class OwnersRoute {
 
     /** Handles {@code GET /ui/api/owners?cids=A,B}. */
     CompletionStage<Void> answer(Exchange exchange) {
-        Map<String, List<Owner>> found = new LinkedHashMap<>();
+        Map<String, Object> found = new LinkedHashMap<>();
         for (String cid : exchange.request().parameter("cids").split(",", -1)) {
-            found.put(cid, distinct(lookup.get().ownersOf(PinParameters.cid(cid, "parameter cids invalid: "))));
+            found.put(cid, json(distinct(lookup.get().ownersOf(PinParameters.cid(cid, "parameter cids invalid: ")))));
         }
-        return Json.answer(exchange, out -> {
-            for (Map.Entry<String, List<Owner>> pin : found.entrySet()) {
-                write(out, pin.getKey(), pin.getValue());
-            }
-        });
+        return ConsoleBodies.answer(exchange, found);
     }
 
     /** The owners that prevent an unpin come first, so that they are among the named ones. */
@@ -69,18 +64,12 @@ final class OwnersRoute {
                 .toList();
     }
 
-    private static void write(JsonGenerator out, String cid, List<Owner> owners) throws IOException {
-        out.writeObjectFieldStart(cid);
-        out.writeNumberField("total", owners.size());
-        out.writeArrayFieldStart("owners");
-        for (Owner owner : owners.subList(0, Math.min(MAX_NAMED, owners.size()))) {
-            out.writeStartObject();
-            out.writeStringField("kind", owner.kind());
-            out.writeStringField("label", owner.label());
-            out.writeStringField("protection", owner.protection());
-            out.writeEndObject();
-        }
-        out.writeEndArray();
-        out.writeEndObject();
+    private static Object json(List<Owner> owners) {
+        List<?> named = owners.stream()
+                .limit(MAX_NAMED)
+                .map(owner ->
+                        PlainJson.object("kind", owner.kind, "label", owner.label, "protection", owner.protection))
+                .toList();
+        return PlainJson.object("total", owners.size(), "owners", named);
     }
 }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pinion.common.http.Preconditions;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
@@ -92,23 +93,17 @@ final class Pages {
     private CompletionStage<Void> views(Exchange exchange) {
         List<String> owners = new ArrayList<>(files.contributors().keySet());
         owners.add(0, ConsoleFiles.OWN);
-        return Json.answer(exchange, out -> {
-            out.writeArrayFieldStart("bundles");
-            for (String owner : owners) {
-                out.writeStartObject();
-                out.writeStringField("name", owner);
-                try {
-                    ConsoleFiles.Content descriptor = files.find(owner, ConsoleFiles.DESCRIPTOR);
-                    out.writeStringField(
-                            "descriptor",
-                            descriptor == null ? "[]" : new String(descriptor.plain(), StandardCharsets.UTF_8));
-                } catch (IOException e) {
-                    out.writeStringField("error", e.toString());
-                }
-                out.writeEndObject();
+        List<Object> bundles = new ArrayList<>();
+        for (String owner : owners) {
+            try {
+                ConsoleFiles.Content descriptor = files.find(owner, ConsoleFiles.DESCRIPTOR);
+                String text = descriptor == null ? "[]" : new String(descriptor.plain(), StandardCharsets.UTF_8);
+                bundles.add(PlainJson.object("name", owner, "descriptor", text));
+            } catch (IOException e) {
+                bundles.add(PlainJson.object("name", owner, "error", e.toString()));
             }
-            out.writeEndArray();
-        });
+        }
+        return ConsoleBodies.answer(exchange, Map.of("bundles", bundles));
     }
 
     private CompletionStage<Void> answer(Exchange exchange, String owner, String name) throws IOException {

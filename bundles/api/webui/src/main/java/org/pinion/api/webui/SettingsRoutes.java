@@ -13,12 +13,13 @@
  */
 package org.pinion.api.webui;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.config.internal.SettingDescription;
@@ -50,70 +51,68 @@ final class SettingsRoutes {
 
     private CompletionStage<Void> show(Exchange exchange) {
         LiveConfig live = config.get();
-        String text = live.show("");
-        List<String> keys = live.keys();
         SettingsCatalog schema = catalog.get();
+        Map<String, String> sections = new LinkedHashMap<>();
+        Map<String, Object> described = new LinkedHashMap<>();
+        for (String section : schema.sections()) {
+            sections.put(section, schema.description(section));
+            schema.keys(section).forEach(setting -> described.put(setting.key(), json(setting)));
+        }
         String obstacle = rules.apply(exchange.caller()).obstacle();
-        return Json.answer(exchange, out -> {
-            out.writeStringField("obstacle", obstacle);
-            out.writeFieldName("settings");
-            out.writeRawValue(text);
-            out.writeArrayFieldStart("keys");
-            for (String key : keys) {
-                out.writeString(key);
-            }
-            out.writeEndArray();
-            out.writeObjectFieldStart("sections");
-            for (String section : schema.sections()) {
-                out.writeStringField(section, schema.description(section));
-            }
-            out.writeEndObject();
-            out.writeObjectFieldStart("schema");
-            for (String section : schema.sections()) {
-                for (SettingDescription setting : schema.keys(section)) {
-                    write(setting, out);
-                }
-            }
-            out.writeEndObject();
-        });
+        PlainJson.Raw settings = new PlainJson.Raw(live.show(""));
+        return ConsoleBodies.answer(
+                exchange,
+                PlainJson.object(
+                        "obstacle",
+                        obstacle,
+                        "settings",
+                        settings,
+                        "keys",
+                        live.keys(),
+                        "sections",
+                        sections,
+                        "schema",
+                        described));
     }
 
-    private static void write(SettingDescription setting, JsonGenerator out) throws IOException {
-        out.writeObjectFieldStart(setting.key());
-        out.writeStringField("description", setting.description());
-        out.writeStringField("allowed", setting.allowed());
-        out.writeStringField("default", setting.defaultValue());
-        out.writeStringField("applies", setting.applies());
-        out.writeArrayFieldStart("choices");
-        for (String choice : setting.choices()) {
-            out.writeString(choice);
-        }
-        out.writeEndArray();
-        out.writeEndObject();
+    private static Object json(SettingDescription setting) {
+        return PlainJson.object(
+                "description",
+                setting.description(),
+                "allowed",
+                setting.allowed(),
+                "default",
+                setting.defaultValue(),
+                "applies",
+                setting.applies(),
+                "choices",
+                setting.choices());
     }
 
     private CompletionStage<Void> change(Exchange exchange) throws IOException {
         rules.apply(exchange.caller()).requireChanges();
-        Map<String, String> wanted = Json.texts(exchange);
+        Map<String, String> wanted = ConsoleBodies.texts(exchange);
         // The value may be a secret.
-        exchange.auditTarget(Json.text(wanted, "key"));
-        return done(exchange, config.get().set(Json.text(wanted, "key"), Json.text(wanted, "value")));
+        exchange.auditTarget(ConsoleBodies.text(wanted, "key"));
+        return done(exchange, config.get().set(ConsoleBodies.text(wanted, "key"), ConsoleBodies.text(wanted, "value")));
     }
 
     private CompletionStage<Void> save(Exchange exchange) throws IOException {
         rules.apply(exchange.caller()).requireChanges();
-        Json.texts(exchange);
+        ConsoleBodies.texts(exchange);
         return done(exchange, "Saved to " + config.get().save());
     }
 
     private CompletionStage<Void> swap(Exchange exchange) throws IOException {
         rules.apply(exchange.caller()).requireChanges();
-        Map<String, String> wanted = Json.texts(exchange);
-        exchange.auditTarget(Json.text(wanted, "type") + " " + Json.text(wanted, "implementation"));
-        return done(exchange, config.get().swap(Json.text(wanted, "type"), Json.text(wanted, "implementation")));
+        Map<String, String> wanted = ConsoleBodies.texts(exchange);
+        exchange.auditTarget(ConsoleBodies.text(wanted, "type") + " " + ConsoleBodies.text(wanted, "implementation"));
+        return done(
+                exchange,
+                config.get().swap(ConsoleBodies.text(wanted, "type"), ConsoleBodies.text(wanted, "implementation")));
     }
 
     private static CompletionStage<Void> done(Exchange exchange, String text) {
-        return Json.answer(exchange, out -> out.writeStringField("done", text));
+        return ConsoleBodies.answer(exchange, Map.of("done", text));
     }
 }

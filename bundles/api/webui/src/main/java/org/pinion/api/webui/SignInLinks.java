@@ -14,7 +14,9 @@
 package org.pinion.api.webui;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.access.internal.BrowserSignIn;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
@@ -40,15 +42,13 @@ record SignInLinks(Part<BrowserSignIn> browsers) {
                                         .header("authorization")
                                         .orElse(""))
                 : "";
-        return Json.answer(exchange, out -> out.writeStringField("path", "/ui" + fragment));
+        return ConsoleBodies.answer(exchange, Map.of("path", "/ui" + fragment));
     }
 
     private CompletionStage<Void> redeem(Exchange exchange) {
         String token =
                 browsers.get().redeem(exchange.request().header(CODE_HEADER).orElse(""));
-        return Json.answer(exchange, out -> {
-            out.writeStringField("token", token);
-            out.writeNumberField("expires_in", BrowserSignIn.SESSION_LIFETIME.toSeconds());
-        });
+        return ConsoleBodies.answer(
+                exchange, PlainJson.object("token", token, "expires_in", BrowserSignIn.SESSION_LIFETIME.toSeconds()));
     }
 }

@@ -15,6 +15,7 @@ package org.pinion.api.webui;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.http.AccessSettings.Authentication;
 import org.pinion.spi.http.Exchange;
@@ -50,11 +51,8 @@ record SignInOffer(boolean required, boolean passwords, boolean tokens, boolean 
     }
 
     CompletionStage<Void> send(Exchange exchange) {
-        return Json.answer(exchange, out -> {
-            out.writeBooleanField("required", required);
-            out.writeBooleanField("passwords", passwords);
-            out.writeBooleanField("tokens", tokens);
-            out.writeBooleanField("issuers", issuers);
-        });
+        return ConsoleBodies.answer(
+                exchange,
+                PlainJson.object("required", required, "passwords", passwords, "tokens", tokens, "issuers", issuers));
     }
 }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.StatusFilter;
@@ -72,17 +73,17 @@ final class Stuck {
     /** {@code GET /ui/api/stuck}: what is known, at once when somebody asked before. */
     CompletionStage<Void> answer(Exchange exchange) {
         return current()
-                .thenCompose(pins -> Json.answer(exchange, out -> {
-                    out.writeBooleanField("more", pins.size() >= MOST);
-                    out.writeArrayFieldStart("pins");
-                    for (GlobalPinInfo pin : pins) {
-                        out.writeStartObject();
-                        out.writeStringField("cid", pin.cid().toString());
-                        out.writeStringField("name", pin.name());
-                        out.writeEndObject();
-                    }
-                    out.writeEndArray();
-                }));
+                .thenCompose(pins -> ConsoleBodies.answer(
+                        exchange,
+                        PlainJson.object(
+                                "more",
+                                pins.size() >= MOST,
+                                "pins",
+                                pins.stream().map(Stuck::json).toList())));
+    }
+
+    private static Object json(GlobalPinInfo pin) {
+        return PlainJson.object("cid", pin.cid(), "name", pin.name());
     }
 
     private synchronized CompletionStage<List<GlobalPinInfo>> current() {

@@ -236,7 +236,7 @@ final class AddCommand {
 
     private String one(Added line) {
         if (call.encoding().isJson()) {
-            return call.json().added(line);
+            return call.json().of(line);
         }
         return quiet || quieter ? line.cid() + "\n" : "added " + line.cid() + " " + line.name() + "\n";
     }
@@ -251,7 +251,7 @@ final class AddCommand {
         }
         List<Added> shown = quieter ? (end == null ? List.of() : List.of(end)) : collected;
         if (call.encoding().isJson()) {
-            call.print(call.json().allAdded(shown));
+            call.print(call.json().of(shown));
         } else {
             shown.forEach(line -> call.print(one(line)));
         }

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -32,6 +33,7 @@ import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.command.Option;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.ClusterResponses;
 import org.pinion.spi.Alert;
 import org.pinion.spi.Metric;
 import org.pinion.spi.RepoGc;
@@ -151,12 +153,12 @@ final class HealthCommands {
         String name = call.argument(0);
         if (name.isEmpty()) {
             List<String> names = call.client().metricNames();
-            call.print(call.encoding().isJson() ? call.json().strings(names) : TextRenderer.lines(names));
+            call.print(call.encoding().isJson() ? call.json().of(names) : TextRenderer.lines(names));
             return;
         }
         List<Metric> metrics = call.client().metrics(name);
         if (call.encoding().isJson()) {
-            call.print(call.json().metrics(metrics));
+            call.print(call.json().of(metrics));
             return;
         }
         Instant now = call.now();
@@ -166,7 +168,7 @@ final class HealthCommands {
     private static void alerts(CommandRun call) {
         List<Alert> alerts = call.client().alerts();
         if (call.encoding().isJson()) {
-            call.print(call.json().alerts(alerts));
+            call.print(call.json().of(alerts));
             return;
         }
         Instant now = call.now();
@@ -175,19 +177,19 @@ final class HealthCommands {
 
     private static void bandwidth(CommandRun call) {
         SortedMap<String, Bandwidth> all = call.client().bandwidth();
-        call.print(call.encoding().isJson() ? call.json().bandwidth(all) : TextRenderer.bandwidth(all));
+        call.print(call.encoding().isJson() ? call.json().of(all) : TextRenderer.bandwidth(all));
     }
 
     private static void components(CommandRun call) {
         Readiness readiness = call.client().readiness();
-        call.print(call.encoding().isJson() ? call.json().readiness(readiness) : TextRenderer.readiness(readiness));
+        call.print(call.encoding().isJson() ? call.json().of(readiness) : TextRenderer.readiness(readiness));
     }
 
     private static void cluster(CommandRun call) {
         ClusterTroubles troubles = call.client().troubles();
         boolean past = call.flag("all");
         if (call.encoding().isJson()) {
-            call.print(call.json().troubles(troubles, past));
+            call.print(call.json().of(past ? troubles : Map.of("problems", troubles.problems())));
             return;
         }
         List<ClusterProblem> shown = new ArrayList<>(troubles.problems());
@@ -206,7 +208,7 @@ final class HealthCommands {
     private static void raft(CommandRun call) {
         QuorumState state = call.client().quorum();
         if (call.encoding().isJson()) {
-            call.print(call.json().quorum(state));
+            call.print(call.json().of(state));
             return;
         }
         if (call.encoding() == Encoding.TEXT) {
@@ -218,7 +220,10 @@ final class HealthCommands {
 
     private static void collect(CommandRun call) {
         List<RepoGc> results = call.client().collectGarbage(call.flag("local"));
-        call.print(call.encoding().isJson() ? call.json().collected(results) : TextRenderer.collected(results));
+        call.print(
+                call.encoding().isJson()
+                        ? call.json().of(ClusterResponses.GlobalRepoGc.of(results))
+                        : TextRenderer.collected(results));
         Set<String> skipped = new TreeSet<>();
         results.stream()
                 .filter(result -> !result.error().isEmpty()

@@ -167,7 +167,7 @@ final class PeerCommands {
         List<SettingDifference> differences =
                 call.client().compareSettings(call.peer(call.argument(0), "parsing peer ID"));
         if (call.encoding().isJson()) {
-            call.print(call.json().differences(differences));
+            call.print(call.json().of(differences));
         } else if (differences.isEmpty()) {
             call.print("no differences\n");
         } else {
@@ -189,15 +189,14 @@ final class PeerCommands {
 
     /** Prints one peer. */
     static void print(CommandRun call, PeerInfo peer) {
-        call.print(
-                call.encoding().isJson() ? call.json().peer(peer) : call.text().peer(peer));
+        call.print(call.encoding().isJson() ? call.json().of(peer) : call.text().peer(peer));
     }
 
     private static ListFormat<PeerInfo> listing(CommandRun call) {
         PeerId leader = call.encoding() == Encoding.TABLE || call.isForPeople() ? leader(call) : null;
         return new ListFormat<>(
                 call.text()::peer,
-                call.json()::peer,
+                call.json()::of,
                 TableRows.PEER,
                 peer -> TableRows.peer(peer, leader),
                 Map.of("id", peer -> peer.id().toString(), "name", PeerInfo::peername, "version", PeerInfo::version));
@@ -214,6 +213,6 @@ final class PeerCommands {
 
     private static void version(CommandRun call) {
         String version = call.client().version();
-        call.print(call.encoding().isJson() ? call.json().version(version) : version + "\n");
+        call.print(call.encoding().isJson() ? call.json().of(Map.of("version", version)) : version + "\n");
     }
 }

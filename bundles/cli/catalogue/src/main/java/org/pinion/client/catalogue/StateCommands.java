@@ -111,7 +111,7 @@ final class StateCommands {
         boolean dryRun = call.flag("dry-run");
         HistoryReport report = call.client().compactState(dryRun, call.flag("force"));
         if (call.encoding().isJson()) {
-            call.print(call.json().compacted(report));
+            call.print(call.json().of(report));
             return;
         }
         call.print((dryRun ? "would prune: " : "pruned: ") + report.changes() + " deltas, " + report.marks()
@@ -252,7 +252,7 @@ final class StateCommands {
 
     private static void show(CommandRun call, PinsetImport.Progress result, boolean dryRun) {
         if (call.encoding().isJson()) {
-            call.print(call.json().imported(result));
+            call.print(call.json().of(result));
             return;
         }
         result.reasons().forEach(reason -> call.print("left out: " + reason + "\n"));

@@ -37,7 +37,7 @@ final class MemberCommand {
                     PeerInfo peer = call.client().addPeer(call.peer(call.argument(0), "parsing peer ID"));
                     call.print(
                             call.encoding().isJson()
-                                    ? call.json().peer(peer)
+                                    ? call.json().of(peer)
                                     : call.text().peer(peer));
                 });
     }

@@ -13,15 +13,13 @@
  */
 package org.pinion.informer.tags;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.config.SectionValues;
 
 /**
@@ -31,7 +29,6 @@ import org.pinion.spi.config.SectionValues;
  * @param tags values by key, sorted; may be empty
  */
 record TagsSettings(Duration metricTtl, SortedMap<String, String> tags) {
-    private static final JsonFactory JSON = new JsonFactory();
 
     TagsSettings {
         tags = Collections.unmodifiableSortedMap(new TreeMap<>(tags));
@@ -46,24 +43,10 @@ record TagsSettings(Duration metricTtl, SortedMap<String, String> tags) {
     }
 
     private static SortedMap<String, String> parse(String json) {
-        SortedMap<String, String> tags = new TreeMap<>();
-        try (JsonParser parser = JSON.createParser(json)) {
-            expect(parser.nextToken() == JsonToken.START_OBJECT, json);
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String key = parser.currentName();
-                expect(parser.nextToken() == JsonToken.VALUE_STRING, json);
-                tags.put(key, parser.getText());
-            }
-            expect(parser.currentToken() == JsonToken.END_OBJECT && parser.nextToken() == null, json);
-        } catch (IOException notJson) {
+        try {
+            return PlainJson.strings(PlainJson.readObject(json.getBytes(StandardCharsets.UTF_8)));
+        } catch (IllegalArgumentException notJson) {
             throw new IllegalArgumentException("tags.tags is no JSON object of strings: " + json, notJson);
-        }
-        return tags;
-    }
-
-    private static void expect(boolean fine, String json) {
-        if (!fine) {
-            throw new IllegalArgumentException("tags.tags is no JSON object of strings: " + json);
         }
     }
 }

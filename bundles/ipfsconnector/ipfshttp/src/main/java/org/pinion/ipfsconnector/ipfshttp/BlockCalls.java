@@ -238,9 +238,9 @@ final class BlockCalls {
                         "the IPFS node answered the block/put of " + count + " blocks with more than "
                                 + 2 * GROUP_BLOCKS + " keys");
             }
-            if (!missing.remove(hashOf(Json.text(row, "Key"))) && !warned) {
+            if (!missing.remove(hashOf(KuboObjects.text(row, "Key"))) && !warned) {
                 warned = true;
-                LOG.warn("the IPFS node stored {} which was not sent", Json.text(row, "Key"));
+                LOG.warn("the IPFS node stored {} which was not sent", KuboObjects.text(row, "Key"));
             }
         }
         if (!missing.isEmpty()) {

@@ -70,10 +70,10 @@ final class Garbage implements Cursor<Removed> {
         if (row == null) {
             return null;
         }
-        String error = Json.text(row, "Error");
+        String error = KuboObjects.text(row, "Error");
         hasRows = true;
         hasErrors |= !error.isEmpty();
-        return new Removed(cid(Json.link(row, "Key")), error);
+        return new Removed(cid(KuboObjects.link(row, "Key")), error);
     }
 
     private static @Nullable Cid cid(String text) {

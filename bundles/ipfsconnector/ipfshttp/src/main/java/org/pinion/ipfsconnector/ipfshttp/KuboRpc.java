@@ -141,7 +141,7 @@ final class KuboRpc implements AutoCloseable {
         private final KuboConnections.Exchange exchange = connections.newExchange();
         private final @Nullable Cancellable deadline;
         private @Nullable HeardRequest heard;
-        private @Nullable Json json;
+        private @Nullable KuboObjects json;
         private boolean sent;
 
         /** The status of the response; 0 before there is one. */
@@ -199,7 +199,7 @@ final class KuboRpc implements AutoCloseable {
             int objects = 1;
             while (next() != null) {
                 if (++objects > MAX_OBJECTS) {
-                    throw failed(new Json.BadAnswerException("more than " + MAX_OBJECTS + " objects"));
+                    throw failed(new KuboObjects.BadAnswerException("more than " + MAX_OBJECTS + " objects"));
                 }
             }
             return first == null ? Map.of() : first;
@@ -209,9 +209,9 @@ final class KuboRpc implements AutoCloseable {
         @Nullable
         Map<String, Object> next() {
             try {
-                Json reader = json;
+                KuboObjects reader = json;
                 if (reader == null) {
-                    reader = new Json(body());
+                    reader = new KuboObjects(body());
                     json = reader;
                 }
                 Map<String, Object> object = reader.next();
@@ -234,9 +234,9 @@ final class KuboRpc implements AutoCloseable {
 
         private ClusterException refused(byte[] answer) {
             String message = "";
-            try (Json error = new Json(new ByteArrayInputStream(answer))) {
+            try (KuboObjects error = new KuboObjects(new ByteArrayInputStream(answer))) {
                 Map<String, Object> object = error.next();
-                message = object == null ? "" : Json.text(object, "Message");
+                message = object == null ? "" : KuboObjects.text(object, "Message");
             } catch (IOException noJson) {
                 LOG.debug("the response to {} is not JSON: {}", command, noJson.getMessage());
             }
@@ -258,7 +258,7 @@ final class KuboRpc implements AutoCloseable {
                 return new ClusterException(
                         ErrorCode.UNAVAILABLE, command + " was cancelled: the peer is stopping", cause);
             }
-            if (cause instanceof Json.BadAnswerException) {
+            if (cause instanceof KuboObjects.BadAnswerException) {
                 return new ClusterException(
                         ErrorCode.INTERNAL,
                         "the IPFS node at " + endpoint + " answered " + command + " with a response that cannot be"

@@ -59,7 +59,7 @@ final class NameCalls {
     IpnsRecord fetchRecord(PeerId name) {
         String encoded;
         try {
-            encoded = Json.text(rpc.one(KuboRpc.command("routing/get", "arg", key(name)), TIMEOUT), "Extra");
+            encoded = KuboObjects.text(rpc.one(KuboRpc.command("routing/get", "arg", key(name)), TIMEOUT), "Extra");
         } catch (KuboException e) {
             boolean none =
                     e.kuboMessage().contains("not found") || e.kuboMessage().contains("not supported");
@@ -103,7 +103,7 @@ final class NameCalls {
     IpfsPath dnsLink(String domain) {
         String command = KuboRpc.command("name/resolve", "arg", domain, "recursive", "false", "nocache", "true");
         try {
-            return IpfsPath.parse(Json.text(rpc.one(command, TIMEOUT), "Path"));
+            return IpfsPath.parse(KuboObjects.text(rpc.one(command, TIMEOUT), "Path"));
         } catch (KuboException e) {
             ErrorCode code = e.kuboMessage().contains("more than one")
                     ? ErrorCode.INTERNAL

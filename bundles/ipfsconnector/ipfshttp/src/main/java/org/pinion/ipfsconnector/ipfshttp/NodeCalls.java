@@ -65,16 +65,16 @@ final class NodeCalls {
 
     IpfsId id() {
         Map<String, Object> answer = rpc.ask("id", settings.requestTimeout());
-        warnOfOld(Json.text(answer, "AgentVersion"));
+        warnOfOld(KuboObjects.text(answer, "AgentVersion"));
         List<Multiaddr> addresses = new ArrayList<>();
-        for (Object address : Json.list(answer, "Addresses")) {
+        for (Object address : KuboObjects.list(answer, "Addresses")) {
             try {
                 addresses.add(Multiaddr.parse(String.valueOf(address)));
             } catch (IllegalArgumentException e) {
                 LOG.debug("ignoring an address of the IPFS node: {}", e.getMessage());
             }
         }
-        return new IpfsId(peer(Json.text(answer, "ID")), addresses, "");
+        return new IpfsId(peer(KuboObjects.text(answer, "ID")), addresses, "");
     }
 
     /** Says once of every node that it is too old to put blocks. */
@@ -96,13 +96,13 @@ final class NodeCalls {
     RepoStat stat() {
         Map<String, Object> answer =
                 rpc.ask(KuboRpc.command("repo/stat", "size-only", "true"), settings.requestTimeout());
-        return new RepoStat(Json.number(answer, "RepoSize"), Json.number(answer, "StorageMax"));
+        return new RepoStat(KuboObjects.number(answer, "RepoSize"), KuboObjects.number(answer, "StorageMax"));
     }
 
     List<PeerId> swarmPeers() {
         Map<String, Object> answer = rpc.ask("swarm/peers", settings.requestTimeout());
         List<PeerId> peers = new ArrayList<>();
-        for (Object peer : Json.list(answer, "Peers")) {
+        for (Object peer : KuboObjects.list(answer, "Peers")) {
             if (peer instanceof Map<?, ?> fields) {
                 peers.add(peer(String.valueOf(fields.get("Peer"))));
             }
@@ -146,7 +146,7 @@ final class NodeCalls {
         return parsed.bareCid().orElseGet(() -> {
             Map<String, Object> answer =
                     rpc.ask(KuboRpc.command("resolve", "arg", parsed.toString()), settings.requestTimeout());
-            IpfsPath found = parse(path, Json.text(answer, "Path"));
+            IpfsPath found = parse(path, KuboObjects.text(answer, "Path"));
             if (found.namespace() == IpfsPath.Namespace.IPNS) {
                 throw bad(path, null);
             }

@@ -122,12 +122,12 @@ final class PinCalls {
             long highest = 0;
             for (Map<String, Object> step = call.next(); step != null; step = call.next()) {
                 pinned |= step.containsKey("Pins");
-                long progress = Json.number(step, "Progress");
+                long progress = KuboObjects.number(step, "Progress");
                 if (progress > highest) {
                     highest = progress;
                     watchdog.progress();
                 }
-                long bytes = Json.number(step, "Bytes");
+                long bytes = KuboObjects.number(step, "Bytes");
                 if (bytes > 0) {
                     lastBytes = bytes;
                     fetched.put(cid, bytes);
@@ -175,7 +175,7 @@ final class PinCalls {
             });
             Map<String, Object> stat = call.only();
             // Kubo omits a total of 0. Its older versions, and block/stat, call the field Size.
-            long bytes = Json.number(stat, stat.containsKey("Size") ? "Size" : "TotalSize");
+            long bytes = KuboObjects.number(stat, stat.containsKey("Size") ? "Size" : "TotalSize");
             if (bytes < 0 || !(stat.containsKey("Size") || stat.containsKey("DagStats"))) {
                 throw new ClusterException(ErrorCode.INTERNAL, "the IPFS node reported no valid size for " + cid);
             }
@@ -242,7 +242,7 @@ final class PinCalls {
         String type = depth == 0 ? "direct" : "recursive";
         String command = KuboRpc.command("pin/ls", "stream", "true", "arg", cid.toString(), "type", type);
         try {
-            return statusOf(Json.text(rpc.ask(command, settings.requestTimeout()), "Type"));
+            return statusOf(KuboObjects.text(rpc.ask(command, settings.requestTimeout()), "Type"));
         } catch (KuboException e) {
             if (e.kuboMessage().endsWith(NOT_PINNED)) {
                 return IpfsPinStatus.UNPINNED;
@@ -299,7 +299,8 @@ final class PinCalls {
                     continue;
                 }
                 try {
-                    return new IpfsPin(Cid.parse(Json.text(row, "Cid")), statusOf(Json.text(row, "Type")));
+                    return new IpfsPin(
+                            Cid.parse(KuboObjects.text(row, "Cid")), statusOf(KuboObjects.text(row, "Type")));
                 } catch (IllegalArgumentException e) {
                     if (!warned) {
                         warned = true;

@@ -263,7 +263,9 @@ class BadNodeTest {
         assertThatThrownBy(() -> ipfs.stat().join()).cause().hasMessageContaining("cannot be parsed");
         String text = "\"" + "x".repeat(1 << 19) + "\",";
         kubo.on("swarm/peers", "{\"Peers\":[" + text.repeat(40));
-        assertThatThrownBy(() -> ipfs.swarmPeers().join()).cause().hasMessageContaining("bytes in one JSON object");
+        assertThatThrownBy(() -> ipfs.swarmPeers().join())
+                .cause()
+                .hasMessageContaining("a single document has more than 16777216 bytes");
         kubo.on("pin/rm?arg=" + CID, "{}".repeat(1001));
         assertThatThrownBy(() -> ipfs.unpin(Cid.parse(CID)).join())
                 .cause()

@@ -140,7 +140,7 @@ class RealKuboTest {
         byte[] answer = HttpClient.newHttpClient()
                 .send(request, BodyHandlers.ofByteArray())
                 .body();
-        try (Json json = new Json(new ByteArrayInputStream(answer))) {
+        try (KuboObjects json = new KuboObjects(new ByteArrayInputStream(answer))) {
             Map<String, Object> first = json.next();
             return first == null ? Map.of() : first;
         }

@@ -13,7 +13,6 @@
  */
 package org.pinion.api.common.pins;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +26,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Requirement;
@@ -160,7 +160,7 @@ public final class ClusterAddCommand {
         exchange.header("X-Chunked-Output", "1").announceTrailer(KuboReplies.STREAM_ERROR);
         KuboReplies.await(exchange.write(ByteBuffer.allocate(0)));
         try {
-            add(exchange, source, options, line -> KuboReplies.line(exchange, out -> write(out, line, options.cids)));
+            add(exchange, source, options, line -> KuboReplies.line(exchange, json(line, options.cids)));
         } catch (IOException | RuntimeException e) {
             ClusterException failure = ClusterException.of(e);
             LOG.warn("add failed: {}", failure.getMessage());
@@ -178,8 +178,7 @@ public final class ClusterAddCommand {
                         "more than " + MAX_BUFFERED_BYTES + " bytes of output; use stream-channels=true");
             }
             all.write(all.size() == 0 ? '[' : ',');
-            all.writeBytes(
-                    KuboReplies.bytes(out -> write(out, line, options.cids), "").array());
+            all.writeBytes(PlainJson.bytes(json(line, options.cids)));
         };
         try {
             add(exchange, source, options, output);
@@ -188,12 +187,8 @@ public final class ClusterAddCommand {
             ClusterException failure = ClusterException.of(e);
             int status =
                     CallerPart.isOperator(exchange.caller()) ? 500 : KuboReplies.status(exchange.caller(), failure);
-            return KuboReplies.document(exchange, status, out -> {
-                out.writeStartObject();
-                out.writeNumberField("code", status);
-                out.writeStringField("message", failure.getMessage());
-                out.writeEndObject();
-            });
+            return KuboReplies.document(
+                    exchange, status, PlainJson.object("code", status, "message", failure.getMessage()));
         }
         all.writeBytes((all.size() == 0 ? "null\n" : "]\n").getBytes(StandardCharsets.US_ASCII));
         exchange.header("Content-Length", Integer.toString(all.size()));
@@ -218,18 +213,17 @@ public final class ClusterAddCommand {
         }
     }
 
-    private static void write(JsonGenerator out, AddOutput.Added line, CidText cids) throws IOException {
-        out.writeStartObject();
-        out.writeStringField("Name", line.name());
+    private static Object json(AddOutput.Added line, CidText cids) {
+        Map<String, @Nullable Object> out = PlainJson.object("Name", line.name());
         if (line.cid() != null) {
-            out.writeStringField("Hash", cids.of(line.cid()));
+            out.put("Hash", cids.of(line.cid()));
         }
         if (line.bytes() != 0) {
-            out.writeNumberField("Bytes", line.bytes());
+            out.put("Bytes", line.bytes());
         }
         if (line.size() != 0) {
-            out.writeStringField("Size", Long.toUnsignedString(line.size()));
+            out.put("Size", Long.toUnsignedString(line.size()));
         }
-        out.writeEndObject();
+        return out;
     }
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -168,14 +169,7 @@ public final class ClusterPinCommands {
     }
 
     private static CompletionStage<Void> pins(Exchange exchange, CidText text, List<Cid> cids) {
-        return KuboReplies.document(exchange, 200, out -> {
-            out.writeStartObject();
-            out.writeArrayFieldStart("Pins");
-            for (Cid cid : cids) {
-                out.writeString(text.of(cid));
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-        });
+        return KuboReplies.document(
+                exchange, 200, Map.of("Pins", cids.stream().map(text::of).toList()));
     }
 }

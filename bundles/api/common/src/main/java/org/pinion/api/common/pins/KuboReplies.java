@@ -13,15 +13,11 @@
  */
 package org.pinion.api.common.pins;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.pinion.common.Waits;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
@@ -32,51 +28,26 @@ public final class KuboReplies {
     /** The trailer that reports a failure after the response has begun. */
     public static final String STREAM_ERROR = "X-Stream-Error";
 
-    private static final JsonFactory JSON = new JsonFactory();
     /** A garbage collection can take many hours. */
     private static final Duration MAX_WAIT = Duration.ofDays(7);
 
     private KuboReplies() {}
 
-    /** The content of a JSON document. */
-    public interface Document {
-        /** Writes one value. */
-        void write(JsonGenerator out) throws IOException;
-    }
-
     /** Sends a whole response. */
-    public static CompletionStage<Void> document(Exchange exchange, int status, Document content) {
-        ByteBuffer bytes = bytes(content, "");
+    public static CompletionStage<Void> document(Exchange exchange, int status, Object content) {
+        ByteBuffer bytes = ByteBuffer.wrap(PlainJson.bytes(content));
         exchange.status(status).header("Content-Length", Integer.toString(bytes.remaining()));
         return exchange.write(bytes);
     }
 
     /** Sends Kubo's error document. */
     public static CompletionStage<Void> error(Exchange exchange, int status, String message) {
-        return document(exchange, status, out -> {
-            out.writeStartObject();
-            out.writeStringField("Message", message);
-            out.writeNumberField("Code", 0);
-            out.writeStringField("Type", "error");
-            out.writeEndObject();
-        });
-    }
-
-    /** Encodes a document, followed by {@code end}. */
-    static ByteBuffer bytes(Document content, String end) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = JSON.createGenerator(bytes)) {
-            content.write(out);
-            out.writeRaw(end);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return ByteBuffer.wrap(bytes.toByteArray());
+        return document(exchange, status, PlainJson.object("Message", message, "Code", 0, "Type", "error"));
     }
 
     /** Sends one line of a stream, and blocks until the socket has taken it. */
-    public static void line(Exchange exchange, Document content) {
-        await(exchange.write(bytes(content, "\n")));
+    public static void line(Exchange exchange, Object content) {
+        await(exchange.write(ByteBuffer.wrap(PlainJson.line(content))));
     }
 
     /**

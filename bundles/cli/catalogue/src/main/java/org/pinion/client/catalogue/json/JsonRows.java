@@ -13,44 +13,31 @@
  */
 package org.pinion.client.catalogue.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
 import java.io.Closeable;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
-import org.pinion.json.JsonTreeReader;
+import org.pinion.json.JsonSequence;
+import org.pinion.json.PlainJson;
 
 /**
  * Reads a response of unknown shape one value at a time, as maps, lists, strings and literals. Only one value is in memory. For
  * one thread.
  */
 public final class JsonRows implements Closeable {
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final Literal NULL = new Literal("null");
-    private static final JsonTreeReader READER = JsonTreeReader.DEFAULT.withLiterals(in -> new Literal(in.getText()));
+    private static final PlainJson.Raw NULL = new PlainJson.Raw("null");
 
-    /** A number, a boolean or null, as it was sent. */
-    private record Literal(String json) {}
-
-    private final InputStream body;
+    private final JsonSequence body;
     private final boolean splitArrays;
-    private @Nullable JsonParser parser;
-    private long rowBytes;
     private Object row = NULL;
 
     /**
@@ -62,33 +49,25 @@ public final class JsonRows implements Closeable {
      */
     public JsonRows(InputStream response, boolean splitArrays, int maxRowBytes, Runnable beforeRead) {
         this.splitArrays = splitArrays;
-        this.body = new FilterInputStream(response) {
+        InputStream announced = new FilterInputStream(response) {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {
-                if (rowBytes > maxRowBytes) {
-                    throw new IOException("a single JSON value has more than " + maxRowBytes + " bytes");
-                }
                 beforeRead.run();
-                int size = super.read(target, offset, length);
-                rowBytes += Math.max(0, size);
-                return size;
+                return super.read(target, offset, length);
             }
         };
+        this.body = new JsonSequence(announced, maxRowBytes);
     }
 
     /** Moves to the next row; false at the end of the response. */
     public boolean next() throws IOException {
-        if (parser == null) {
-            parser = JSON.createParser(body);
-        }
-        JsonParser in = parser;
-        rowBytes = 0;
-        for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+        JsonParser in = body.parser();
+        for (JsonToken token = body.next(); token != null; token = in.nextToken()) {
             boolean opensRows = splitArrays
                     && token == JsonToken.START_ARRAY
                     && in.getParsingContext().getParent().inRoot();
             if (!opensRows && token != JsonToken.END_ARRAY) {
-                row = Objects.requireNonNull(READER.read(in));
+                row = Objects.requireNonNullElse(PlainJson.readExact(in), NULL);
                 return true;
             }
         }
@@ -121,15 +100,15 @@ public final class JsonRows implements Closeable {
     }
 
     /** A value as text: a string without quotes, an array separated by commas, an object as JSON, and null as nothing. */
-    public static String text(Object value) {
+    public static String text(@Nullable Object value) {
         if (value instanceof List<?> items) {
             return items.stream().map(JsonRows::text).collect(Collectors.joining(", "));
         }
-        return value instanceof String text ? text : value.equals(NULL) ? "" : json(value, false);
+        return value == null || value.equals(NULL) ? "" : value instanceof Map ? json(value, false) : value.toString();
     }
 
     /** The value of a field, named by its keys joined with dots. */
-    public static Object field(Object value, String name) {
+    public static Object field(@Nullable Object value, String name) {
         if (!(value instanceof Map<?, ?> fields)) {
             return NULL;
         }
@@ -143,48 +122,7 @@ public final class JsonRows implements Closeable {
     }
 
     /** A value as JSON, on one line or indented as the built-in commands do. */
-    public static String json(Object value, boolean indented) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
-            if (indented) {
-                DefaultIndenter indent = new DefaultIndenter("    ", "\n");
-                Separators separators = Separators.createDefaultInstance()
-                        .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
-                        .withObjectEmptySeparator("")
-                        .withArrayEmptySeparator("");
-                out.setPrettyPrinter(new DefaultPrettyPrinter(separators)
-                        .withObjectIndenter(indent)
-                        .withArrayIndenter(indent));
-            }
-            write(out, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
-    }
-
-    private static void write(JsonGenerator out, Object value) throws IOException {
-        if (value instanceof Map<?, ?> fields) {
-            out.writeStartObject();
-            for (Map.Entry<?, ?> field : fields.entrySet()) {
-                out.writeFieldName(String.valueOf(field.getKey()));
-                write(out, field.getValue());
-            }
-            out.writeEndObject();
-        } else if (value instanceof List<?> items) {
-            out.writeStartArray();
-            for (Object item : items) {
-                write(out, item);
-            }
-            out.writeEndArray();
-        } else if (value instanceof Literal literal) {
-            out.writeRawValue(literal.json());
-        } else if (value instanceof Boolean flag) {
-            out.writeBoolean(flag);
-        } else if (value instanceof Long number) {
-            out.writeNumber(number);
-        } else {
-            out.writeString(value.toString());
-        }
+    public static String json(@Nullable Object value, boolean indented) {
+        return PlainJson.text(value, indented ? "    " : "");
     }
 }

@@ -13,11 +13,6 @@
  */
 package org.pinion.api.restapi;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
@@ -28,21 +23,17 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.JsonTreeReader;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.Documents;
 import org.pinion.spi.Alert;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.endpoint.JsonHandler;
-import org.pinion.spi.http.internal.PinParameters;
 
-/** Converts between JSON and the plain values of {@link JsonHandler}s and events. Stateless. */
-final class JsonValues {
+/** Writes the results of {@link JsonHandler}s and events. Stateless. */
+final class HandlerResults {
     private static final int MAX_DEPTH = 64;
-    private static final JsonFactory JSON = new JsonFactory();
 
-    private JsonValues() {}
+    private HandlerResults() {}
 
     /**
      * Writes a value.
@@ -75,9 +66,9 @@ final class JsonValues {
         } else if (value instanceof Instant time) {
             out.time(time);
         } else if (value instanceof Pin pin) {
-            JsonRecords.pin(out, pin, false);
+            out.pin(pin, false);
         } else if (value instanceof Alert alert) {
-            JsonRecords.alert(out, alert);
+            out.json(alert);
         } else if (value instanceof Iterable<?> items) {
             out.array(items, (to, item) -> write(to, item, depth + 1));
         } else {
@@ -107,31 +98,5 @@ final class JsonValues {
             }
         }
         return fields;
-    }
-
-    /**
-     * Reads a request body.
-     *
-     * @throws ClusterException {@code BAD_REQUEST} if it is not one JSON object
-     */
-    static Map<String, @Nullable Object> readObject(byte[] body) throws IOException {
-        try (JsonParser parser = JSON.createParser(body)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw PinParameters.bad("error decoding request body: not a JSON object");
-            }
-            Map<String, @Nullable Object> object = JsonTreeReader.DEFAULT.readObject(parser);
-            if (parser.nextToken() != null) {
-                throw PinParameters.bad("error decoding request body: more than one JSON value");
-            }
-            return object;
-        } catch (JsonProcessingException e) {
-            throw malformed(e);
-        }
-    }
-
-    /** The first line of Jackson's message; the rest only names the source of the text. */
-    static ClusterException malformed(JsonProcessingException failure) {
-        String reason = failure.getOriginalMessage().lines().findFirst().orElse("not JSON");
-        return PinParameters.bad("error decoding request body: " + reason.replaceAll(" \\(start marker .*", ""));
     }
 }

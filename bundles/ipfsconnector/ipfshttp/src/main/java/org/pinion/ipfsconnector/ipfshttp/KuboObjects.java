@@ -14,7 +14,6 @@
 package org.pinion.ipfsconnector.ipfshttp;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -25,23 +24,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.pinion.json.JsonTreeReader;
+import org.pinion.json.JsonSequence;
+import org.pinion.json.PlainJson;
 
 /** Reads JSON objects one after another from a stream. One thread. */
-final class Json implements Closeable {
+final class KuboObjects implements Closeable {
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(32)
                     .maxStringLength(1 << 20)
                     .build())
             .build();
-    private static final int MAX_ITEMS = 100_000;
     private static final int MAX_OBJECT_BYTES = 16 << 20;
 
-    private final JsonParser parser;
-    private final JsonTreeReader reader =
-            JsonTreeReader.DEFAULT.withNumbers(Json::toNumber).withoutNulls().withLimit(this::check);
-    private long begin;
+    private final JsonSequence objects;
 
     /** The text is not what was expected; the stream itself is sound. */
     static final class BadAnswerException extends IOException {
@@ -52,46 +48,26 @@ final class Json implements Closeable {
         }
     }
 
-    Json(InputStream in) throws IOException {
-        parser = FACTORY.createParser(in);
+    KuboObjects(InputStream in) {
+        objects = new JsonSequence(in, MAX_OBJECT_BYTES, FACTORY);
     }
 
-    /** The next object, or null at the end. */
+    /** The next object without its null fields, or null at the end. */
     @Nullable
+    @SuppressWarnings("unchecked") // the keys of a JSON object are strings
     Map<String, Object> next() throws IOException {
         try {
-            JsonToken token = parser.nextToken();
+            JsonToken token = objects.next();
             if (token == null) {
                 return null;
             }
-            if (token != JsonToken.START_OBJECT) {
+            if (!(PlainJson.read(objects.parser()) instanceof Map<?, ?> object)) {
                 throw new BadAnswerException("a JSON object was expected, not " + token);
             }
-            begin = parser.currentLocation().getByteOffset();
-            return object();
+            object.values().removeIf(Objects::isNull);
+            return (Map<String, Object>) object;
         } catch (JsonProcessingException e) {
-            throw new BadAnswerException(e.getOriginalMessage());
-        }
-    }
-
-    @SuppressWarnings("unchecked") // the parser is at an object, and the reader skips nulls
-    private Map<String, Object> object() throws IOException {
-        return (Map<String, Object>) Objects.requireNonNull(reader.read(parser));
-    }
-
-    private static Object toNumber(JsonParser in) throws IOException {
-        if (in.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
-            return in.getDoubleValue();
-        }
-        return in.getBigIntegerValue().longValue();
-    }
-
-    private void check(int size) throws IOException {
-        if (parser.currentLocation().getByteOffset() - begin > MAX_OBJECT_BYTES) {
-            throw new BadAnswerException("more than " + MAX_OBJECT_BYTES + " bytes in one JSON object");
-        }
-        if (size > MAX_ITEMS) {
-            throw new BadAnswerException("more than " + MAX_ITEMS + " items in one JSON value");
+            throw new BadAnswerException(PlainJson.reason(e));
         }
     }
 
@@ -117,6 +93,6 @@ final class Json implements Closeable {
 
     @Override
     public void close() throws IOException {
-        parser.close();
+        objects.close();
     }
 }

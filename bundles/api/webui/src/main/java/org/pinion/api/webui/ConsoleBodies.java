@@ -13,51 +13,30 @@
  */
 package org.pinion.api.webui;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
 
 /** Small JSON documents in requests and answers. */
-final class Json {
-    private static final JsonFactory FACTORY = new JsonFactory();
+final class ConsoleBodies {
     private static final int MAX_BODY_BYTES = 64 << 10;
     private static final String TYPE = "application/json";
 
-    private Json() {}
-
-    /** Writes the fields of an object. */
-    @FunctionalInterface
-    interface Fields {
-        void write(JsonGenerator out) throws IOException;
-    }
+    private ConsoleBodies() {}
 
     /** Answers with one object. */
-    static CompletionStage<Void> answer(Exchange exchange, Fields fields) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-            out.writeStartObject();
-            fields.write(out);
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    static CompletionStage<Void> answer(Exchange exchange, Map<String, ?> fields) {
+        byte[] bytes = PlainJson.bytes(fields);
         exchange.header("Content-Type", TYPE)
-                .header("Content-Length", Integer.toString(bytes.size()))
+                .header("Content-Length", Integer.toString(bytes.length))
                 .header("Cache-Control", "no-store");
-        return exchange.write(ByteBuffer.wrap(bytes.toByteArray()));
+        return exchange.write(ByteBuffer.wrap(bytes));
     }
 
     /**
@@ -78,22 +57,11 @@ final class Json {
         if (body.length > MAX_BODY_BYTES) {
             throw new ClusterException(ErrorCode.TOO_LARGE, "body is larger than " + MAX_BODY_BYTES + " bytes");
         }
-        Map<String, String> texts = new HashMap<>();
-        try (JsonParser parser = FACTORY.createParser(body)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw bad("body is no JSON object");
-            }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                if (parser.nextToken() != JsonToken.VALUE_STRING) {
-                    throw bad("field " + name + " is no text");
-                }
-                texts.put(name, parser.getText());
-            }
-        } catch (JsonProcessingException e) {
-            throw bad("body is no JSON: " + e.getOriginalMessage());
+        try {
+            return PlainJson.strings(PlainJson.readObject(body));
+        } catch (IllegalArgumentException e) {
+            throw bad("the body is invalid: " + e.getMessage());
         }
-        return texts;
     }
 
     /** A field that has to be there. */
