@@ -929,6 +929,17 @@ Bundle-Vendor: Pinion
 Import-Package: !org.jspecify.annotations, !com.google.errorprone.annotations, *
 # The version of all packages of the plugin API. An addition raises its minor number, and a break the major one.
 plugin-api-version: 1.20.0
+plugin-api-packages: \
+  org.pinion.ipld.dag, org.pinion.ipld.multiformats, org.pinion.json.document, org.pinion.spi, org.pinion.spi.access, \
+  org.pinion.spi.allocator, org.pinion.spi.cluster, org.pinion.spi.config, org.pinion.spi.consensus, org.pinion.spi.content, \
+  org.pinion.spi.datastore, org.pinion.spi.endpoint, org.pinion.spi.events, org.pinion.spi.exec, org.pinion.spi.flow, \
+  org.pinion.spi.health, org.pinion.spi.http, org.pinion.spi.informer, org.pinion.spi.ipfsconnector, org.pinion.spi.monitor, \
+  org.pinion.spi.part, org.pinion.spi.pintracker, org.pinion.spi.start, org.pinion.spi.state, org.pinion.toolkit.job, \
+  org.pinion.toolkit.table
+exported-packages: ${packages;ANNOTATED;org.osgi.annotation.bundle.Export}
+-exportcontents: \
+  ${replace;${retainall;${exported-packages};${plugin-api-packages}};$;\\;version=${plugin-api-version}}, \
+  ${replace;${removeall;${exported-packages};${plugin-api-packages}};$;\\;x-internal:=true}
 -noimportjava: true
 -noextraheaders: true
 -reproducible: true

@@ -58,14 +58,13 @@ exported_packages() {
     { grep -rl --include=package-info.java --exclude-dir=target '^@Export' "$@" || true; } | sed 's,/package-info.java,,' | sort
 }
 
-# A checksum of all that bundles can compile against: signatures, constants and the versions of packages.
+# A checksum of all that bundles can compile against: signatures and constants.
 exported_api() {
-    local package classes=() versions=()
+    local package classes=()
     for package in $(exported_packages bundles | sed 's,src/main/java,target/classes,'); do
         classes+=("$package"/*.class)
-        versions+=("$package/package-info.class")
     done
-    { "${jdk}javap" -J-XX:TieredStopAtLevel=1 -protected -constants "${classes[@]}" && cat "${versions[@]}"; } | cksum
+    "${jdk}javap" -J-XX:TieredStopAtLevel=1 -protected -constants "${classes[@]}" | cksum
 }
 
 # compile_bundles MODULE...: from scratch, because Maven notices neither a deleted resource nor a dependency of an earlier run.

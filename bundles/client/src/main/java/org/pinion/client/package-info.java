@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Client of the cluster's REST API, and the text and JSON forms of its answers. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.client;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Small mechanisms that any bundle may need: backoff, bounded waits, bounded maps, keyed locks, and care with secrets. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common;
 

@@ -15,7 +15,7 @@
  * The JSON form of pins and of the other records that the REST API, its client, the command line and exported pin sets
  * share. This is a library for Pinion's own bundles, not a contract.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json;
 

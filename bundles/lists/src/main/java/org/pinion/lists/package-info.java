@@ -15,7 +15,7 @@
  * Reads lists of CIDs as text, JSON and CSV ({@link org.pinion.lists.PinListReader}), and writes pins as CSV ({@link
  * org.pinion.lists.PinCsv}). This is a library for Pinion's own bundles, not a contract.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.lists;
 

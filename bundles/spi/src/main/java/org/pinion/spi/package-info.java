@@ -17,10 +17,8 @@
  * <p>In this package and those below it, a type without {@link org.pinion.spi.PluginApi} is Pinion's own.
  */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

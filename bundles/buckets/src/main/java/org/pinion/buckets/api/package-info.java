@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Buckets: replicated, mutable folders whose objects are pins. APIs such as S3 are built on this package. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.buckets.api;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The options of commands that add content, and local files as its source. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.client.add;
 

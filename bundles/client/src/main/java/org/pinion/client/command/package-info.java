@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Command-line parsing: options, their values and help text. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.client.command;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The options of commands that create a pin or wait for its status. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.client.pin;
 

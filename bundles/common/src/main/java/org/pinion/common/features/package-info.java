@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Pinion's Karaf features: their groups and profiles, the set that a peer's settings choose, and the messages about absent ones. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common.features;
 

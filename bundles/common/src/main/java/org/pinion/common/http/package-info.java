@@ -15,7 +15,7 @@
  * The parsers of ranges, entity tags, numbers and dates that all HTTP servers and clients share, and the client for a peer's
  * requests to outside servers.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common.http;
 

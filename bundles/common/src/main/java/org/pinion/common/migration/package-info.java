@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Converts what earlier releases have stored. No other package knows an old format. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common.migration;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** How a site is read: its pages, symbolic links and redirect rules. The gateway and the check before a publish share it. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common.site;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Reads text files that people wrote or exported, whatever their encoding, line ends and blanks. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common.text;
 

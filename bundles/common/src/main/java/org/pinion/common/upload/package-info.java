@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** What the client and the adder share in an incremental upload. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common.upload;
 

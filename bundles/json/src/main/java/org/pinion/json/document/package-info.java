@@ -13,10 +13,8 @@
  */
 /** Derives the JSON and the schema of a document from its Java record. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.json.document;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The responses of the routes that bundles contribute, with one package for each feature. A record gives the JSON, the OpenAPI schema and the Java client's type. Later releases add components, so only Pinion constructs them. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json.model;
 

@@ -13,10 +13,8 @@
  */
 /** Who calls an API, what the caller may do, and the audit log. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.access;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

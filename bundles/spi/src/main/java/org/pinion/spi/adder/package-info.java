@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Turns files into DAGs on the allocated peers. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.adder;
 

@@ -13,10 +13,8 @@
  */
 /** Ranks peers for a pin. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.allocator;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The sizes of pins, the space of peers, and content that gives way when space is needed. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.capacity;
 

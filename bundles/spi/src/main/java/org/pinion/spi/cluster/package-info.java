@@ -13,10 +13,8 @@
  */
 /** The cluster service: what APIs and the shell call. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.cluster;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

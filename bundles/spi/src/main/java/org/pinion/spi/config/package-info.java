@@ -13,10 +13,8 @@
  */
 /** Settings of this peer that are not component properties. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.config;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** Agreement on the pin set between peers. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.consensus;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** Adding and reading files as a caller, for APIs that store content. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.content;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** Ordered key-value store on disk. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.datastore;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The content that this peer refuses to fetch, store, announce and serve. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.denylist;
 

@@ -16,10 +16,8 @@
  * {@link org.pinion.spi.endpoint.EndpointProvider}; the route, its OpenAPI description and its command are derived from that.
  */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.endpoint;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

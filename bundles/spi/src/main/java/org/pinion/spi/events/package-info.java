@@ -13,10 +13,8 @@
  */
 /** The peer's log of recent events, which any bundle can publish to and read. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.events;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

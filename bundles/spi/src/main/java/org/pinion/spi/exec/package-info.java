@@ -13,10 +13,8 @@
  */
 /** Threads, timers and time: the only source of them for components. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.exec;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** Pulled, closeable streams of values. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.flow;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** What is wrong with this peer, from those who know. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.health;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** HTTP APIs as data: routes, requests and answers without a server's classes. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.http;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** Sources of metrics. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.informer;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

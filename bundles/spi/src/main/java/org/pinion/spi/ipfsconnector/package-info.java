@@ -13,10 +13,8 @@
  */
 /** What the cluster needs of an IPFS node. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.ipfsconnector;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

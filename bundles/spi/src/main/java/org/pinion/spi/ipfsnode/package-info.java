@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** What an IPFS node inside this process offers beyond the connector. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.ipfsnode;
 

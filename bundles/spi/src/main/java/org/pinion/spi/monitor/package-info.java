@@ -13,10 +13,8 @@
  */
 /** Spreads metrics between peers and notices when they stop. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.monitor;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

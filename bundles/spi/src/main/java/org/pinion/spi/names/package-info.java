@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** IPNS names and DNSLink: resolving them, exchanging their records, and the names that the cluster publishes. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.names;
 

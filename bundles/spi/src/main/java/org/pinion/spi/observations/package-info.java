@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** What this peer tells of its own work, for metrics and the like; without anybody who listens it costs nothing. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.observations;
 

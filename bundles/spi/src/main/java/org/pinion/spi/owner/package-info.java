@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Who wants a pin, and on which terms. The cluster derives every pin from its owners. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.owner;
 

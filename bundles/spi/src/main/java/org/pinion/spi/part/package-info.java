@@ -13,10 +13,8 @@
  */
 /** Components that may be away for a while, and the one way to wait for them. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.part;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -13,10 +13,8 @@
  */
 /** Drives pins and unpins on this peer's IPFS node and knows their status. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.pintracker;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

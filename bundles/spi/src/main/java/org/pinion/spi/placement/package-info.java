@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Where the copies of a pin may be, and how they are moved there. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.placement;
 

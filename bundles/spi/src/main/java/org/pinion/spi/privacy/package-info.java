@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Who may get content, and the marks that record this wherever content rests. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.privacy;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Requests from a bundle to the same bundle on other peers. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.query;
 

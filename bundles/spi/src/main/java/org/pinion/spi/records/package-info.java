@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Small replicated records in named tables, beside the pin set. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.records;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Pushes the blocks of an add from one embedded IPFS node to others. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.replication;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Calls to the components of other peers. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.rpc;
 

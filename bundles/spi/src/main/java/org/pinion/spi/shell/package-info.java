@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** What a program and a peer's shell say to each other. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.shell;
 

@@ -13,10 +13,8 @@
  */
 /** Components that take long to start, and the progress of a peer's start. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.start;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

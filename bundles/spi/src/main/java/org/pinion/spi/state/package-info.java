@@ -13,10 +13,8 @@
  */
 /** The shared pin set as it is stored on this peer. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.spi.state;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

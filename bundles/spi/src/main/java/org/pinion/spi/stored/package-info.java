@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** When a pin counts as stored, and waiting for that. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.stored;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Trust in the servers that a peer or a client calls. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.tls;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The ledger of claims, and what a feature supplies to keep content for users through it. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.toolkit.claim;
 

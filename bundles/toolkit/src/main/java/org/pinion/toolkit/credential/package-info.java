@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Issues, checks, revokes and prunes credentials of any kind in the cluster records. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.toolkit.credential;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Guards: what may refuse a pin or a read, and how enforcement points ask them. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.toolkit.guard;
 

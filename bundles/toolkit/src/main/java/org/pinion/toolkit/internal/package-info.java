@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Connects Pinion's own bundles. It is not a contract, and may change in any release. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.toolkit.internal;
 

@@ -13,10 +13,8 @@
  */
 /** Background jobs: a feature supplies one step and a scope, and the runner does the rest. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.toolkit.job;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Typed requests to one peer or to many. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.toolkit.query;
 

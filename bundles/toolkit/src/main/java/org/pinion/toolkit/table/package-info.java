@@ -13,10 +13,8 @@
  */
 /** Typed tables in the cluster records. */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.toolkit.table;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

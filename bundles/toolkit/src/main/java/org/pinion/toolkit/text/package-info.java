@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The text that commands and log lines share. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.toolkit.text;
 

@@ -16,11 +16,10 @@ package org.pinion.itests.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -137,16 +136,16 @@ class PluginApiTest {
 
     @Test
     void everyOtherExportedPackageIsMarkedAsInternal() throws IOException {
-        Set<String> published = new TreeSet<>();
-        for (Path source : Bundles.mainSources()) {
-            String text = source.endsWith("package-info.java") ? Files.readString(source) : "";
-            if (text.contains("@Export") && !text.contains("@Export(attribute = \"x-internal:=true\")")) {
-                assertThat(text).contains("@Version(\"${plugin-api-version}\")");
-                published.add(text.replaceFirst("(?s).*\npackage ([\\w.]+);.*", "$1"));
-            }
+        Map<String, String> published = new TreeMap<>();
+        for (Bundles.Row bundle : Bundles.rows()) {
+            published.putAll(Headers.packages(bundle.header("Export-Package")));
         }
+        published.keySet().removeIf(name -> !name.startsWith("org.pinion."));
+        published.values().removeIf(parameters -> parameters.contains("x-internal:=true"));
 
-        assertThat(published)
+        assertThat(published.values()).allMatch(parameters -> parameters.contains("version=\"1."));
+        assertThat(published.keySet())
+                .as("plugin-api-packages in pom.xml")
                 .hasSameElementsAs(api.stream()
                         .map(name -> name.substring(0, name.lastIndexOf('.')))
                         .toList());

@@ -15,7 +15,7 @@
  * What the gateway, the Kubo RPC API and the content endpoints share: reading blocks within the deadline of a request,
  * media types, responses with ranges, and Kubo's formats. A library without components.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.api.common;
 

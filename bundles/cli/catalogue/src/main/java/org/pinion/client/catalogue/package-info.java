@@ -16,7 +16,7 @@
  * and what it does. {@link org.pinion.client.catalogue.Catalogue} lists them. A program runs one with its own {@link
  * org.pinion.client.catalogue.CommandRun}, and describes commands that only it has in the same way.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.client.catalogue;
 

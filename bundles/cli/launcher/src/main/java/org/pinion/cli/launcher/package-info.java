@@ -15,7 +15,7 @@
  * What the programs that run a peer have in common: command lines in the reference's form, the peer's folder and its lock,
  * Karaf, signals, the log before and after it, questions on the terminal, the peer's shell.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.cli.launcher;
 

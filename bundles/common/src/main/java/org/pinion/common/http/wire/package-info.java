@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The blocking HTTP/1.1 client of the programs, the Java client and the Kubo connector, with its sockets, TLS and proxies. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.common.http.wire;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** What consensus components share: who hears of changes and answers, and on whose time. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.consensus.common;
 

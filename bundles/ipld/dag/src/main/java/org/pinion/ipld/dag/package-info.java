@@ -16,10 +16,8 @@
  * Malformed bytes are an {@link java.lang.IllegalArgumentException} that says what is wrong.
  */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.ipld.dag;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

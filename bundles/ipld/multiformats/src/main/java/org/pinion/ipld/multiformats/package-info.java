@@ -17,10 +17,8 @@
  * {@link IllegalArgumentException} that names it. Arrays are copied on the way in and on the way out.
  */
 @Export
-@Version("${plugin-api-version}")
 @NullMarked
 package org.pinion.ipld.multiformats;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
-import org.osgi.annotation.versioning.Version;

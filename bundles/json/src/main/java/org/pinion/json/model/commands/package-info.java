@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The response of the route that lists commands. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json.model.commands;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The documents of share links. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json.model.links;
 

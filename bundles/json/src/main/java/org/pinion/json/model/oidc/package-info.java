@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The documents of the sign-in with OpenID Connect. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json.model.oidc;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The documents of {@code GET /overview} and {@code GET /urls}. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json.model.overview;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The responses of the routes for placement rules. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json.model.placement;
 

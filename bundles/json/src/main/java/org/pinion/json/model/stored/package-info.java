@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The document that says whether a pin is stored. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.json.model.stored;
 

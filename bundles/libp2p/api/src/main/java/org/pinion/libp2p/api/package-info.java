@@ -19,7 +19,7 @@
  * block; use the blocking adapters ({@link org.pinion.libp2p.api.StreamInput}, {@link
  * org.pinion.libp2p.api.StreamOutput}) on worker threads only.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.libp2p.api;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Netty's QUIC codec as a bundle, and the loading of its native library there. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.libp2p.quic;
 

@@ -17,7 +17,7 @@
  * <p>This package also owns the code that reads or writes rows: the engine, statuses, unpinning and reconciliation with
  * the IPFS node. The sub-packages are not exported and do not depend on this package.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.pintracker.common;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The types of the parent package's subject that only Pinion's own bundles use. They may change in any release. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.spi.informer.internal;
 

@@ -15,7 +15,7 @@
  * The cluster's pins as the caller of an API sees them, and Kubo's {@code add} and {@code pin} commands on those pins, which the
  * IPFS proxy and the Kubo RPC API share. A library without components.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.api.common.pins;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** CAR archives, version 1: blocks in a stream. No I/O but that of the streams it is given. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.ipld.dag.car;
 

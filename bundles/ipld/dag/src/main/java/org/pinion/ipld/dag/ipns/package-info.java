@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** IPNS records: parsing, verification and selection. Pure functions for any thread. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.ipld.dag.ipns;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The syntax of IPFS paths. {@code unixfs.PathResolver} follows them through blocks. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.ipld.dag.path;
 

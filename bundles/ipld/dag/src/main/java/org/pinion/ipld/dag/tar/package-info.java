@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Export of UnixFS files and directories as tar archives that are safe to extract. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.ipld.dag.tar;
 

@@ -15,7 +15,7 @@
  * UnixFS 1: files, directories and symbolic links as DAGs, as Kubo makes and reads them. Everything runs on the caller's
  * thread, has no I/O of its own, and keeps memory flat whatever the size of a file.
  */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.ipld.dag.unixfs;
 

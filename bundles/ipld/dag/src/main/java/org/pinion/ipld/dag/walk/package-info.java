@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Depth-first traversal of DAGs of any codec in bounded memory. Everything runs on the caller's thread. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.ipld.dag.walk;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Versions as owners of pins. It is not a contract, and may change in any release. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.names.common.owners;
 

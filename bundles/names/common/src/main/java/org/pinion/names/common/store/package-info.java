@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** The records of names, and the histories that follow from them. It is not a contract, and may change in any release. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.names.common.store;
 

@@ -12,7 +12,7 @@
  * limitations under the License.
  */
 /** Switches a name to content once that is stored. It is not a contract, and may change in any release. */
-@Export(attribute = "x-internal:=true")
+@Export
 @NullMarked
 package org.pinion.names.common.switching;
 
