@@ -16,13 +16,48 @@ package org.pinion.common;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.flow.Cursor;
 
 /** Builds cursors from others. Each is for one thread, and reads its sources only when it is read. */
 public final class Cursors {
     private Cursors() {}
+
+    /** The values of a supplier until it returns null. Each call of {@link Cursor#close} runs {@code onClose}. */
+    public static <T> Cursor<T> generate(Supplier<@Nullable T> next, Runnable onClose) {
+        return new Cursor<>() {
+            @Override
+            public @Nullable T next() {
+                return next.get();
+            }
+
+            @Override
+            public void close() {
+                onClose.run();
+            }
+        };
+    }
+
+    /** The first values of a cursor, at most {@code max}. */
+    public static <T> Cursor<T> limit(Cursor<T> values, long max) {
+        AtomicLong left = new AtomicLong(max);
+        return generate(() -> left.getAndDecrement() > 0 ? values.next() : null, values::close);
+    }
+
+    /** The values of a cursor, and then that of {@code last} unless it is null. It is called at the end, and may throw. */
+    public static <T> Cursor<T> followedBy(Cursor<T> values, Supplier<@Nullable T> last) {
+        AtomicBoolean ended = new AtomicBoolean();
+        return generate(
+                () -> {
+                    T value = ended.get() ? null : values.next();
+                    return value != null || ended.getAndSet(true) ? value : last.get();
+                },
+                values::close);
+    }
 
     /** The values of the cursors that a function opens for each value of another one, in turn. */
     public static <T, R> Cursor<R> flatMap(Cursor<T> outer, Function<T, Cursor<R>> opener) {

@@ -65,4 +65,9 @@ public final class Waits {
             return e.code() == ErrorCode.TIMEOUT;
         }
     }
+
+    /** Waits for that long, and returns false if the thread is interrupted first. */
+    public static boolean pause(Duration time) {
+        return pause(time, new CompletableFuture<>());
+    }
 }

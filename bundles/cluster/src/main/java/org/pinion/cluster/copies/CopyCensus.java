@@ -21,11 +21,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.status.PinsByHolder;
+import org.pinion.common.Cursors;
 import org.pinion.common.SortedMerge;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -101,19 +103,8 @@ public final class CopyCensus implements AutoCloseable {
         if (needsAllPins()) {
             return state.list(after);
         }
-        Cursor<Pin> unfinished = new Cursor<>() {
-            private @Nullable Cid last = after;
-
-            @Override
-            public @Nullable Pin next() {
-                Pin pin = unfinishedAfter(last);
-                last = pin == null ? last : pin.cid();
-                return pin;
-            }
-
-            @Override
-            public void close() {}
-        };
+        Cursor<Pin> unfinished = Cursors.iterate(
+                last -> Optional.ofNullable(unfinishedAfter(last.map(Pin::cid).orElse(after))));
         return new SortedMerge<>(Comparator.comparing(Pin::cid))
                 .add(() -> new PinsByHolder(local).list(group -> wanted.test(of(group, 1)), after))
                 .add(() -> unfinished);

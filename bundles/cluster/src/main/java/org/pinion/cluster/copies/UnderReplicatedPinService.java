@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.heartbeat.PeerDirectory;
 import org.pinion.cluster.status.PinsByHolder;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
@@ -68,19 +69,11 @@ public final class UnderReplicatedPinService implements UnderReplicatedPins {
             Cursor<Pin> found = candidates
                     .apply(census)
                     .filter(pin -> CopyCensus.hasContent(pin) && holders.isShort(census.of(pin)));
-            return new Cursor<>() {
-                @Override
-                public @Nullable Pin next() {
-                    return found.next();
+            return Cursors.generate(found::next, () -> {
+                try (census) {
+                    found.close();
                 }
-
-                @Override
-                public void close() {
-                    try (census) {
-                        found.close();
-                    }
-                }
-            };
+            });
         } catch (RuntimeException e) {
             census.close();
             throw e;

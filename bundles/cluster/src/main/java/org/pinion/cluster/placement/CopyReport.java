@@ -31,7 +31,8 @@ import org.pinion.spi.placement.CopyState;
 /**
  * What one peer reports about one pin, reduced to what a survey needs. It is part of the response to {@code pins.copies}.
  *
- * @param state the name of a {@link CopyState}, or {@code UNAVAILABLE}
+ * @param state the state of its version of the pin
+ * @param unavailable whether its copy is on a disk that it cannot read now
  * @param checked false if the peer did not respond or could not ask its IPFS node
  * @param listed whether the peer's pin set has the pin
  * @param created the timestamp of its version in seconds since 1970; 0 if there is none
@@ -39,15 +40,14 @@ import org.pinion.spi.placement.CopyState;
  * @param direct whether its version is known to be a direct pin
  */
 record CopyReport(
-        String state,
+        CopyState state,
+        boolean unavailable,
         boolean checked,
         boolean listed,
         long created,
         long holders,
         @DocumentField(optional = true) boolean direct) {
-    static final CopyReport NONE = new CopyReport(CopyState.UNKNOWN.name(), false, false, 0, 0, false);
-
-    private static final String UNAVAILABLE = "UNAVAILABLE";
+    static final CopyReport NONE = new CopyReport(CopyState.UNKNOWN, false, false, false, 0, 0, false);
 
     static CopyReport of(@Nullable PinInfo info, boolean direct) {
         if (info == null) {
@@ -56,10 +56,8 @@ record CopyReport(
         PeerPinStatus status = info.status();
         boolean unavailable = status.error().startsWith(PinErrors.COPY_UNAVAILABLE);
         return new CopyReport(
-                unavailable
-                        ? UNAVAILABLE
-                        : CopyState.of(status.status(), status.error(), status.attemptCount())
-                                .name(),
+                unavailable ? CopyState.UNKNOWN : CopyState.of(status.status(), status.error(), status.attemptCount()),
+                unavailable,
                 unavailable || status.status() != TrackerStatus.CLUSTER_ERROR,
                 status.status() != TrackerStatus.UNPINNED,
                 HeldVersion.seconds(info.created()),
@@ -69,16 +67,7 @@ record CopyReport(
 
     /** The state of the copy. It is unknown for an older version, which may have been direct where this one is recursive. */
     CopyState stateOf(Pin pin) {
-        for (CopyState known : CopyState.values()) {
-            if (known.name().equals(state) && new HeldVersion(created, direct).covers(pin)) {
-                return known;
-            }
-        }
-        return CopyState.UNKNOWN;
-    }
-
-    boolean isUnavailable() {
-        return state.equals(UNAVAILABLE);
+        return new HeldVersion(created, direct).covers(pin) ? state : CopyState.UNKNOWN;
     }
 
     /** Whether the peer has this version of the pin. */

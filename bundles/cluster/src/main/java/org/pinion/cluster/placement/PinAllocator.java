@@ -49,6 +49,7 @@ import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.placement.AllocationFilter;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
+import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.query.PeerNames;
@@ -252,7 +253,7 @@ public final class PinAllocator implements Placement {
                 new HashSet<>(pin.options().userAllocations()),
                 bytes,
                 constraint,
-                existing != null && !RuleLookup.ownRules(pin).equals(RuleLookup.ownRules(existing)));
+                existing != null && !PlacementRules.of(pin.options()).equals(PlacementRules.of(existing.options())));
         try {
             List<PeerId> chosen =
                     AllocationRules.allocate(request, peers, allocator.get(), () -> shortage(request, peers));

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.RpcFailures;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -115,21 +115,15 @@ final class ReplicaMoverService implements ReplicaMover {
 
     /** A stream that ends at a failure if the handler does not throw. */
     private static <T> Cursor<T> onFailure(Cursor<T> stream, Consumer<RpcException> handler) {
-        return new Cursor<>() {
-            @Override
-            public @Nullable T next() {
-                try {
-                    return stream.next();
-                } catch (RpcException e) {
-                    handler.accept(e);
-                    return null;
-                }
-            }
-
-            @Override
-            public void close() {
-                stream.close();
-            }
-        };
+        return Cursors.generate(
+                () -> {
+                    try {
+                        return stream.next();
+                    } catch (RpcException e) {
+                        handler.accept(e);
+                        return null;
+                    }
+                },
+                stream::close);
     }
 }

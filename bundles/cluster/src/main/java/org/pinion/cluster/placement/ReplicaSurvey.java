@@ -193,7 +193,7 @@ final class ReplicaSurvey implements ReplicaCheck {
         reports.forEach((peer, call) -> {
             CopyReport report = call.getNow(CopyReport.NONE);
             states.put(peer, report.stateOf(pin));
-            if (report.isUnavailable()) {
+            if (report.unavailable()) {
                 unavailable.add(peer);
             }
             if (report.checked() && !peer.equals(self)) {

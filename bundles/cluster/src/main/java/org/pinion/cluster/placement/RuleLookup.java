@@ -13,8 +13,6 @@
  */
 package org.pinion.cluster.placement;
 
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
@@ -49,16 +47,9 @@ final class RuleLookup {
         return service;
     }
 
-    /** The metadata that holds a pin's own rules. */
-    static Map<String, String> ownRules(Pin pin) {
-        SortedMap<String, String> metadata = pin.options().metadata();
-        return metadata.isEmpty()
-                ? metadata
-                : metadata.subMap(PlacementRules.METADATA_PREFIX, PlacementRules.METADATA_PREFIX + Character.MAX_VALUE);
-    }
-
     private boolean hasRules(Pin pin) {
-        return !pin.isEverywhere() && (hadDefaults || !ownRules(pin).isEmpty());
+        return !pin.isEverywhere()
+                && (hadDefaults || !PlacementRules.of(pin.options()).isEmpty());
     }
 
     /** The constraints of many pins, for one thread. */
@@ -81,7 +72,7 @@ final class RuleLookup {
 
     /** Validates a pin's own rules, and returns the pin as it is to be stored. */
     Pin validate(Pin pin) {
-        if (ownRules(pin).isEmpty()) {
+        if (PlacementRules.of(pin.options()).isEmpty()) {
             return pin;
         }
         // The small index of sharded content is always pinned everywhere, and inherits the metadata of the add.

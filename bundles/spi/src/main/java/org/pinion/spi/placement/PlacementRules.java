@@ -14,7 +14,7 @@
 package org.pinion.spi.placement;
 
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.SortedMap;
 import java.util.function.Function;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.ClusterException;
@@ -30,11 +30,10 @@ public interface PlacementRules {
     /** The start of the metadata keys that hold the rules of a pin. */
     String METADATA_PREFIX = "pinion.placement.";
 
-    /** The metadata entries of a pin that are its own rules. */
+    /** The metadata entries of a pin that are its own rules, as a view. */
     static Map<String, String> of(PinOptions options) {
-        Map<String, String> rules = new TreeMap<>(options.metadata());
-        rules.keySet().removeIf(key -> !key.startsWith(METADATA_PREFIX));
-        return rules;
+        SortedMap<String, String> metadata = options.metadata();
+        return metadata.isEmpty() ? metadata : metadata.subMap(METADATA_PREFIX, METADATA_PREFIX + Character.MAX_VALUE);
     }
 
     /** Whether there are rules for pins that have none of their own. */

@@ -20,20 +20,29 @@ import org.pinion.spi.Pin;
 
 /** The space that another copy of a pin takes on a peer, which may have most of its blocks already. Any thread. */
 public interface CopyCosts {
+    /** Stands in while nothing measures copies: each takes the size of its pin, and no space is reserved. */
+    CopyCosts UNMEASURED = new CopyCosts() {};
+
     /**
      * Finds out what {@link #bytes} and {@link #preferred} return for a pin during the next seconds. It asks other peers only if one of
      * them has some space left but not enough for the whole pin; otherwise the future is complete. It never fails. May block on the disk.
      *
      * @param size the size of the pin; 0 if it is unknown
      */
-    CompletableFuture<Void> measure(Pin pin, long size);
+    default CompletableFuture<Void> measure(Pin pin, long size) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** The bytes of a pin that a peer lacks and is not about to receive; {@code size} unless less was measured. Never blocks. */
-    long bytes(Pin pin, PeerId target, long size);
+    default long bytes(Pin pin, PeerId target, long size) {
+        return size;
+    }
 
     /** The peers that hold or are receiving other versions of the same name. Never blocks. */
-    Set<PeerId> preferred(Pin pin);
+    default Set<PeerId> preferred(Pin pin) {
+        return Set.of();
+    }
 
     /** Reserves bytes for a copy that was just allocated, and lets the next versions follow it. Never blocks. */
-    void reserve(Pin pin, PeerId target, long bytes);
+    default void reserve(Pin pin, PeerId target, long bytes) {}
 }

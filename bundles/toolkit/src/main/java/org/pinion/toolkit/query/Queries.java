@@ -69,7 +69,7 @@ public final class Queries {
             @Override
             public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
                 return handler.apply(caller, Documents.fromMap(request, query.request()))
-                        .map(Queries::encode);
+                        .map(Documents::toMap);
             }
         });
     }
@@ -134,19 +134,9 @@ public final class Queries {
                 .map(fields -> decode(peer, query, fields));
     }
 
-    @SuppressWarnings("unchecked") // the keys of a converted map are strings
-    private static Map<String, Object> encode(Record response) {
-        Map<String, Object> fields = Documents.toMap(response);
-        return response instanceof Query.Keyed
-                ? (Map<String, Object>) fields.getOrDefault("entries", Map.of())
-                : fields;
-    }
-
     private static <R extends Record> R decode(PeerId peer, Query<?, R> query, Map<String, Object> fields) {
         try {
-            return Documents.fromMap(
-                    Query.Keyed.class.isAssignableFrom(query.response()) ? Map.of("entries", fields) : fields,
-                    query.response());
+            return Documents.fromMap(fields, query.response());
         } catch (IllegalArgumentException e) {
             throw new ClusterException(
                     ErrorCode.INTERNAL, "the response of " + peer + " to " + query.name() + " is " + e.getMessage(), e);

@@ -14,8 +14,6 @@
 package org.pinion.toolkit.query;
 
 import java.time.Duration;
-import java.util.Map;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A request that peers send to each other. Both records are {@linkplain org.pinion.json.document.Documents documents} of at
@@ -35,13 +33,6 @@ public record Query<Q extends Record, R extends Record>(
 
     /** The type of {@link #EMPTY}. */
     public record Empty() {}
-
-    /** A response whose keys are data, such as CIDs. Its one component, {@code entries}, is sent as the whole document. */
-    @ConsumerType
-    public interface Keyed {
-        /** The values by their keys. */
-        Map<?, ?> entries();
-    }
 
     /** This query with another timeout. */
     public Query<Q, R> within(Duration other) {

@@ -335,7 +335,7 @@ public final class SimulatedProcess {
             case SIZES -> new SizesComponent(context, section("maintenance.sizes"), secrets, executors);
             case TRASH -> new TrashComponent(context, section("maintenance.trash"), executors, secrets);
             case REPAIR -> new RepairComponent(context, section("maintenance.repair"), executors, secrets);
-            case REBALANCE -> new RebalanceComponent(context, section("maintenance.rebalance"), executors);
+            case REBALANCE -> new RebalanceComponent(context, section("maintenance.rebalance"), executors, secrets);
             case CLAIMS -> new ClaimsComponent(context, executors);
             case POLICY -> new PolicyComponent(context, executors);
             case REQUESTS -> new RequestsComponent(context, executors);

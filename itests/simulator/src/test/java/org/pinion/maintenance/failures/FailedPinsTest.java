@@ -18,8 +18,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +27,6 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.simulator.SimulatedProcess;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.config.Secrets;
-import org.pinion.spi.query.PeerQueries;
 
 /** The failed pins of three peers, of which the last lacks this bundle. */
 class FailedPinsTest {
@@ -69,18 +66,5 @@ class FailedPinsTest {
         assertThat(operator.column("unanswered", "FailedPins")).endsWith("[peer2]");
         assertThatThrownBy(() -> operator.call("DropFailedPins", "cid=" + cid(2)))
                 .hasMessageContaining("could not be asked: peer2");
-    }
-
-    @Test
-    void theResponseOnTheWireHasTheCidsAsItsKeys() {
-        String cid = cid(1).toString();
-        CompletableFuture<Map<String, Object>> response = cluster.peer(1)
-                .get(PeerQueries.class)
-                .call(
-                        cluster.peer(0).id,
-                        "failures.inspect",
-                        Map.of("depths", Map.of(cid, -1L)),
-                        Duration.ofSeconds(5));
-        assertThat(SimulatedCluster.await(response)).isEqualTo(Map.of(cid, Map.of("copy", "COMPLETE")));
     }
 }

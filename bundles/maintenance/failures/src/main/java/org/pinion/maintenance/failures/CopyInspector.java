@@ -29,8 +29,10 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.exec.internal.ThreadClock;
+import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.pinion.toolkit.query.Query;
 
 /**
@@ -43,7 +45,7 @@ final class CopyInspector {
 
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(6);
 
-    private final FailureServices services;
+    private final MaintenanceParts services;
     private final FailureRecords records;
 
     /** What a peer has of a pin. The names are sent to other peers. */
@@ -59,19 +61,19 @@ final class CopyInspector {
     /** The pins to inspect, each with its depth. */
     record Depths(Map<Cid, Integer> depths) {}
 
-    record Reports(Map<Cid, Report> entries) implements Query.Keyed {}
+    record Reports(Map<Cid, Report> entries) {}
 
-    /** The name of a {@link Copy}, and for a failing pin its first failure in milliseconds since 1970 and its last error. */
+    /** What a peer has of a pin, and for a failing pin its first failure in milliseconds since 1970 and its last error. */
     record Report(
-            String copy,
+            Copy copy,
             @DocumentField(optional = true) @Nullable Long since,
             @DocumentField(optional = true) @Nullable String error) {
         static Report of(Copy copy) {
-            return new Report(copy.name(), null, null);
+            return new Report(copy, null, null);
         }
     }
 
-    CopyInspector(FailureServices services, FailureRecords records) {
+    CopyInspector(MaintenanceParts services, FailureRecords records) {
         this.services = services;
         this.records = records;
     }
@@ -84,7 +86,8 @@ final class CopyInspector {
         Map<Pin, CompletableFuture<IpfsPinStatus>> statuses = new LinkedHashMap<>();
         depths.forEach((cid, depth) -> {
             Pin pin = new Pin(cid, PinType.DATA, List.of(), depth, null, null, PinOptions.NONE);
-            CompletionStage<IpfsPinStatus> status = services.ipfs().call(node -> node.pinStatus(pin));
+            CompletionStage<IpfsPinStatus> status =
+                    services.of(IpfsConnector.class).call(node -> node.pinStatus(pin));
             statuses.put(pin, ThreadClock.current().orTimeout(status.toCompletableFuture(), NODE_TIMEOUT));
         });
         Map<Cid, Report> reports = new LinkedHashMap<>();
@@ -93,8 +96,7 @@ final class CopyInspector {
             reports.put(
                     pin.cid(),
                     records.get(pin.cid())
-                            .map(failure ->
-                                    new Report(copy.name(), failure.since().toEpochMilli(), failure.error()))
+                            .map(failure -> new Report(copy, failure.since().toEpochMilli(), failure.error()))
                             .orElse(Report.of(copy)));
         });
         return new Reports(reports);
@@ -109,7 +111,7 @@ final class CopyInspector {
             if (status == IpfsPinStatus.ERROR || status == IpfsPinStatus.BUG) {
                 return Copy.UNKNOWN;
             }
-            boolean damaged = services.ipfs().get() instanceof IpfsScrub node
+            boolean damaged = services.of(IpfsConnector.class).get() instanceof IpfsScrub node
                     && node.pinnedDepth(pin).isPresent();
             return damaged ? Copy.DAMAGED : Copy.NONE;
         } catch (ClusterException | CompletionException unavailable) {

@@ -24,17 +24,21 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.failures.CopyInspector.Copy;
 import org.pinion.maintenance.failures.SurveyedPin.PeerFailure;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.endpoint.internal.HttpStatusException;
+import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** Retries and drops failed pins. Each method blocks, returns what it did, and throws if it did not. Thread-safe. */
 final class FailureActions {
     private static final int CONFLICT = 409;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final FailureServices services;
+    private final MaintenanceParts services;
 
-    FailureActions(FailureServices services) {
+    FailureActions(MaintenanceParts services) {
         this.services = services;
     }
 
@@ -45,15 +49,14 @@ final class FailureActions {
         for (PeerFailure failure : failed.failures()) {
             calls.put(failure.peer(), recover(failure.peer(), cid));
         }
-        calls.forEach((peer, call) -> await(
-                call, cid + " was not retried on " + services.names().get().name(peer)));
+        calls.forEach((peer, call) -> await(call, cid + " was not retried on " + services.name(peer)));
         return cid + " is being retried on " + String.join(", ", services.namesOf(calls.keySet()));
     }
 
     private CompletionStage<?> recover(PeerId peer, Cid cid) {
-        return peer.equals(services.self())
-                ? services.tracker().get().recover(cid)
-                : services.rpc().get().call(peer, RpcMethods.TRACKER_RECOVER, cid, TIMEOUT);
+        return peer.equals(services.self)
+                ? services.of(PinTracker.class).get().recover(cid)
+                : services.of(RpcClient.class).get().call(peer, RpcMethods.TRACKER_RECOVER, cid, TIMEOUT);
     }
 
     /** Unpins the pin. Without {@code force} it must be certain that no peer has a copy. */
@@ -64,8 +67,8 @@ final class FailureActions {
             refuseIfAny(failed, Copy.DAMAGED, "it has a damaged copy, which may be repairable, on ");
             refuseIfAny(failed, Copy.UNKNOWN, "it may have a copy on peers that could not be asked: ");
         }
-        await(services.pinset().get().unpin(cid), cid + " was not dropped");
-        services.publish("failures.dropped", cid, "failed pin " + cid + " was dropped");
+        await(services.of(Pinset.class).get().unpin(cid), cid + " was not dropped");
+        services.publish("failures.dropped", "failed pin " + cid + " was dropped", Map.of("cid", cid));
         return cid + " was dropped";
     }
 

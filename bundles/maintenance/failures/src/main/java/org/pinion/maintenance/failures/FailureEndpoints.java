@@ -19,8 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.failures.FailedPin;
@@ -34,14 +33,14 @@ import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
-import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** The routes and commands for failed pins. All responses are streamed. */
-final class FailureEndpoints implements EndpointProvider {
+final class FailureEndpoints {
     private static final int CONFLICT = 409;
     private static final ApiSchema REASONS = ApiSchema.choice(
             Arrays.stream(FailureReason.values()).map(FailureReason::code).toArray(String[]::new));
@@ -49,16 +48,15 @@ final class FailureEndpoints implements EndpointProvider {
             Parameter.query("reason", REASONS, "Only the pins that failed for this reason on some peer");
     private static final Parameter CID = Parameter.query("cid", ApiSchema.CID, "The CID or name of one failed pin");
 
-    private final FailureServices services;
+    private final MaintenanceParts services;
     private final FailureActions actions;
 
-    FailureEndpoints(FailureServices services) {
+    FailureEndpoints(MaintenanceParts services) {
         this.services = services;
         actions = new FailureActions(services);
     }
 
-    @Override
-    public List<Endpoint> endpoints() {
+    List<Endpoint> endpoints() {
         return Declaration.bind(declarations(), this);
     }
 
@@ -123,7 +121,7 @@ final class FailureEndpoints implements EndpointProvider {
     private Cursor<FailedPin> list(EndpointCall call) {
         FailureSurvey survey = FailureSurvey.ofAll(services);
         long limit = call.integer("limit") == 0 ? Long.MAX_VALUE : call.integer("limit");
-        return new Lines<>(matching(survey, call).map(this::line), limit, () -> {
+        return Cursors.followedBy(Cursors.limit(matching(survey, call).map(this::line), limit), () -> {
             List<String> names = services.namesOf(survey.unanswered());
             String message =
                     "This list lacks the failures and copies of peers that did not answer: " + String.join(", ", names);
@@ -163,7 +161,7 @@ final class FailureEndpoints implements EndpointProvider {
                 return outcome(failed, false, e.getMessage());
             }
         });
-        return new Lines<>(outcomes, Long.MAX_VALUE, () -> {
+        return Cursors.followedBy(outcomes, () -> {
             if (left.get() > 0) {
                 throw new HttpStatusException(CONFLICT, left + " of the failed pins could not be " + verb);
             }
@@ -179,7 +177,7 @@ final class FailureEndpoints implements EndpointProvider {
 
     private SurveyedPin one(EndpointCall call) {
         Cid cid = Cid.parse(call.text("cid"));
-        if (!services.pins().get().contains(cid)) {
+        if (!services.state.get().contains(cid)) {
             throw new ClusterException(ErrorCode.NOT_FOUND, cid + " is not part of the pin set");
         }
         try (Cursor<SurveyedPin> found = matching(FailureSurvey.of(services, cid), call)) {
@@ -230,7 +228,7 @@ final class FailureEndpoints implements EndpointProvider {
     private FailedPin.PeerPinFailure peer(PeerFailure failure) {
         return new FailedPin.PeerPinFailure(
                 failure.peer(),
-                services.names().get().name(failure.peer()),
+                services.name(failure.peer()),
                 failure.reason().code(),
                 failure.error(),
                 failure.attempts(),
@@ -243,34 +241,5 @@ final class FailureEndpoints implements EndpointProvider {
 
     private static Instant time(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS);
-    }
-
-    /** At most {@code left} lines, and then the one that {@code last} returns, if any. */
-    private static final class Lines<T> implements Cursor<T> {
-        private final Cursor<T> lines;
-        private final Supplier<@Nullable T> last;
-        private long left;
-        private boolean ended;
-
-        Lines(Cursor<T> lines, long left, Supplier<@Nullable T> last) {
-            this.lines = lines;
-            this.left = left;
-            this.last = last;
-        }
-
-        @Override
-        public @Nullable T next() {
-            if (ended) {
-                return null;
-            }
-            T line = left-- > 0 ? lines.next() : null;
-            ended = line == null;
-            return ended ? last.get() : line;
-        }
-
-        @Override
-        public void close() {
-            lines.close();
-        }
     }
 }

@@ -13,13 +13,13 @@
  */
 package org.pinion.maintenance.failures;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -42,12 +41,14 @@ import org.pinion.maintenance.failures.SurveyedPin.PeerFailure;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.Pin;
-import org.pinion.spi.PinInfo;
 import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.cluster.internal.PinStatuses;
 import org.pinion.spi.exec.internal.ThreadClock;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.spi.rpc.RpcMethods;
+import org.pinion.spi.placement.CopySurvey;
+import org.pinion.spi.placement.ReplicaMover;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.pinion.toolkit.query.PeerOutcome;
 
 /**
@@ -57,35 +58,33 @@ import org.pinion.toolkit.query.PeerOutcome;
 final class FailureSurvey implements Cursor<SurveyedPin> {
     static final int BATCH = 64;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
     /** A failed pin is queued or pinning while it is retried, which can be most of the time. */
     private static final StatusFilter CANDIDATES = new StatusFilter(
             TrackerStatus.PIN_ERROR.bit() | TrackerStatus.PIN_QUEUED.bit() | TrackerStatus.PINNING.bit());
 
-    private final FailureServices services;
+    private final MaintenanceParts services;
     private final Cursor<GlobalPinInfo> statuses;
-    private final Set<PeerId> unanswered = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> unanswered = new HashSet<>();
 
     /** Peers of IPFS Cluster and those without this bundle. */
-    private final Set<PeerId> withoutInspector = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> withoutInspector = new HashSet<>();
 
     private final Deque<SurveyedPin> ready = new ArrayDeque<>();
     private boolean ended;
 
-    private FailureSurvey(FailureServices services, Cursor<GlobalPinInfo> statuses) {
+    private FailureSurvey(MaintenanceParts services, Cursor<GlobalPinInfo> statuses) {
         this.services = services;
         this.statuses = statuses;
     }
 
-    static FailureSurvey ofAll(FailureServices services) {
-        return new FailureSurvey(services, services.statuses().get().statusAll(CANDIDATES));
+    static FailureSurvey ofAll(MaintenanceParts services) {
+        return new FailureSurvey(services, services.of(PinStatuses.class).get().statusAll(CANDIDATES));
     }
 
     /** Has one element if the pin has failed. */
-    static FailureSurvey of(FailureServices services, Cid cid) {
-        GlobalPinInfo status =
-                ThreadClock.current().join(services.statuses().get().status(cid).toCompletableFuture());
+    static FailureSurvey of(MaintenanceParts services, Cid cid) {
+        GlobalPinInfo status = ThreadClock.current()
+                .join(services.of(PinStatuses.class).get().status(cid).toCompletableFuture());
         return new FailureSurvey(services, Cursor.of(List.of(status)));
     }
 
@@ -102,7 +101,7 @@ final class FailureSurvey implements Cursor<SurveyedPin> {
                 GlobalPinInfo status = statuses.next();
                 ended = status == null;
                 if (status != null && status.peers().values().stream().anyMatch(peer -> failedAttempts(peer) >= 0)) {
-                    services.pins().get().get(status.cid()).ifPresent(pin -> batch.put(pin, status));
+                    services.state.get().get(status.cid()).ifPresent(pin -> batch.put(pin, status));
                 }
             }
             // An empty batch still finds the peers that do not answer.
@@ -121,17 +120,17 @@ final class FailureSurvey implements Cursor<SurveyedPin> {
     }
 
     private void inspect(Map<Pin, GlobalPinInfo> batch) {
-        Set<PeerId> peers = new TreeSet<>(services.names().get().members());
+        Set<PeerId> peers = new TreeSet<>(services.names.get().members());
         batch.keySet().forEach(pin -> peers.addAll(pin.allocations()));
         Map<PeerId, Map<Cid, Report>> reports = ask(peers, batch.keySet());
-        Set<PeerId> members = Set.copyOf(services.names().get().members());
+        Set<PeerId> members = Set.copyOf(services.names.get().members());
         batch.forEach((pin, status) -> {
             Map<PeerId, Copy> copies = new TreeMap<>();
             List<PeerFailure> failures = new ArrayList<>();
             peers.forEach(peer -> {
                 Report found = reports.getOrDefault(peer, Map.of()).getOrDefault(pin.cid(), Report.of(Copy.UNKNOWN));
                 if (members.contains(peer) || pin.allocations().contains(peer)) {
-                    copies.put(peer, copyOf(found));
+                    copies.put(peer, found.copy());
                 }
                 failure(peer, status.peers().get(peer), found).ifPresent(failures::add);
             });
@@ -140,13 +139,6 @@ final class FailureSurvey implements Cursor<SurveyedPin> {
                 ready.add(new SurveyedPin(pin, failures, copies));
             }
         });
-    }
-
-    private static Copy copyOf(Report found) {
-        return Arrays.stream(Copy.values())
-                .filter(copy -> copy.name().equals(found.copy()))
-                .findFirst()
-                .orElse(Copy.UNKNOWN);
     }
 
     private Optional<PeerFailure> failure(PeerId peer, @Nullable PeerPinStatus status, Report found) {
@@ -161,8 +153,7 @@ final class FailureSurvey implements Cursor<SurveyedPin> {
         Long millis = found.since();
         Instant since = millis != null
                 ? Instant.ofEpochMilli(millis)
-                : Objects.requireNonNullElse(
-                        status.timestamp(), services.executors().clock().instant());
+                : Objects.requireNonNullElse(status.timestamp(), services.now());
         return Optional.of(new PeerFailure(peer, error, failedAttempts(status), since, active));
     }
 
@@ -172,50 +163,46 @@ final class FailureSurvey implements Cursor<SurveyedPin> {
         List<PeerId> inspectors = peers.stream()
                 .filter(peer -> !unanswered.contains(peer) && !withoutInspector.contains(peer))
                 .toList();
-        Map<PeerId, Map<Cid, Report>> reports = new ConcurrentHashMap<>();
-        for (PeerOutcome<Reports> outcome : services.queries().askAll(inspectors, CopyInspector.QUERY, request)) {
+        Map<PeerId, Map<Cid, Report>> reports = new HashMap<>();
+        for (PeerOutcome<Reports> outcome : services.queries.askAll(inspectors, CopyInspector.QUERY, request)) {
             switch (outcome.kind()) {
                 case ANSWERED -> reports.put(outcome.peer(), outcome.orThrow().entries());
                 case UNSUPPORTED -> withoutInspector.add(outcome.peer());
                 case UNREACHABLE, FAILED -> unanswered.add(outcome.peer());
             }
         }
-        CompletableFuture<?>[] trackers = peers.stream()
-                .filter(peer -> !unanswered.contains(peer) && withoutInspector.contains(peer))
-                .map(peer -> askTracker(peer, pins).thenAccept(found -> reports.put(peer, found)))
-                .toArray(CompletableFuture<?>[]::new);
-        ThreadClock.current().join(CompletableFuture.allOf(trackers));
+        survey(
+                withoutInspector.stream()
+                        .filter(peer -> !unanswered.contains(peer))
+                        .toList(),
+                List.copyOf(pins),
+                reports);
         return reports;
     }
 
-    /** A peer without the inspector reports only on the pins that are allocated to it. */
-    private CompletableFuture<Map<Cid, Report>> askTracker(PeerId peer, Set<Pin> pins) {
-        Map<Cid, Report> response = new ConcurrentHashMap<>();
-        CompletableFuture<?>[] all = pins.stream()
-                .map(pin -> copyByStatus(peer, pin).thenAccept(copy -> response.put(pin.cid(), Report.of(copy))))
-                .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(all).thenApply(done -> response).exceptionally(failure -> {
-            unanswered.add(peer);
-            return Map.of();
-        });
-    }
-
-    private CompletableFuture<Copy> copyByStatus(PeerId peer, Pin pin) {
-        if (pin.isRemote(peer)) {
-            return CompletableFuture.completedFuture(Copy.NONE);
+    /** A peer without the inspector takes part in the controller's survey, which covers only the pins that are allocated to it. */
+    private void survey(List<PeerId> peers, List<Pin> pins, Map<PeerId, Map<Cid, Report>> reports) {
+        List<CompletionStage<CopySurvey>> surveys = services.of(ReplicaMover.class)
+                .get()
+                .surveyAll(pins.stream()
+                        .map(pin -> new ReplicaMover.Question(
+                                pin,
+                                peers.stream()
+                                        .filter(peer -> !pin.isRemote(peer))
+                                        .toList()))
+                        .toList());
+        for (int i = 0; i < pins.size(); i++) {
+            Pin pin = pins.get(i);
+            CopySurvey survey = ThreadClock.current().join(surveys.get(i).toCompletableFuture());
+            for (PeerId peer : peers) {
+                Copy copy = switch (survey.state(peer)) {
+                    case COMPLETE -> Copy.COMPLETE;
+                    case UNKNOWN -> pin.isRemote(peer) ? Copy.NONE : Copy.UNKNOWN;
+                    default -> Copy.NONE;
+                };
+                reports.computeIfAbsent(peer, any -> new HashMap<>()).put(pin.cid(), Report.of(copy));
+            }
         }
-        return services.rpc()
-                .<@Nullable PinInfo>call(rpc -> rpc.call(peer, RpcMethods.TRACKER_STATUS, pin.cid(), TIMEOUT))
-                .toCompletableFuture()
-                .thenApply(info -> {
-                    TrackerStatus status = info == null
-                            ? TrackerStatus.UNDEFINED
-                            : info.status().status();
-                    if (status == TrackerStatus.CLUSTER_ERROR || status == TrackerStatus.UNDEFINED) {
-                        return Copy.UNKNOWN;
-                    }
-                    return status == TrackerStatus.PINNED ? Copy.COMPLETE : Copy.NONE;
-                });
     }
 
     @Override

@@ -35,6 +35,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.internal.PinFailurePolicy;
 import org.pinion.spi.pintracker.internal.StatusListener;
 import org.pinion.toolkit.job.internal.DormantListener;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** Applies the deadlines of this peer's failed pins, and serves the commands for those of the whole cluster. */
 @Component(
@@ -55,11 +56,11 @@ public final class FailuresComponent implements ProblemSource, FigureSource {
             @Reference Secrets secrets) {
         Duration deadline = deadline(properties);
         parts = new Parts(context);
-        FailureServices services = FailureServices.of(secrets.peerId(), executors, parts);
-        FailureRecords records = new FailureRecords(services.store());
+        MaintenanceParts services = new MaintenanceParts(secrets.peerId(), executors, parts);
+        FailureRecords records = new FailureRecords(services.store);
         deadlines = new PinDeadlines(services, records, deadline);
         CopyInspector inspector = new CopyInspector(services, records);
-        services.queries().answer(CopyInspector.QUERY, (caller, request) -> inspector.inspect(request.depths()));
+        services.queries.answer(CopyInspector.QUERY, (caller, request) -> inspector.inspect(request.depths()));
         FailureJobs jobs = new FailureJobs(executors, parts, records, deadlines);
         deadlines.onCount(new DormantListener<>(parts, StatusListener.class, jobs, deadlines::hasFailures)::update);
         parts.provide(PinFailurePolicy.class, deadlines);

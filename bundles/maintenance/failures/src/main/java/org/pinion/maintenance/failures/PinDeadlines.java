@@ -15,6 +15,7 @@ package org.pinion.maintenance.failures;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -25,6 +26,7 @@ import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.internal.PinFailurePolicy;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +40,7 @@ final class PinDeadlines implements PinFailurePolicy {
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.failures");
 
-    private final FailureServices services;
+    private final MaintenanceParts services;
     private final FailureRecords records;
     private volatile Duration defaultDeadline;
     private volatile Runnable onCount = () -> {};
@@ -49,11 +51,11 @@ final class PinDeadlines implements PinFailurePolicy {
     private final AtomicLong pastDeadline = new AtomicLong();
     private volatile Instant pastDeadlineSince;
 
-    PinDeadlines(FailureServices services, FailureRecords records, Duration defaultDeadline) {
+    PinDeadlines(MaintenanceParts services, FailureRecords records, Duration defaultDeadline) {
         this.services = services;
         this.records = records;
         this.defaultDeadline = defaultDeadline;
-        pastDeadlineSince = services.executors().clock().instant();
+        pastDeadlineSince = services.now();
     }
 
     /** Sets what is called after {@link #hasFailures} may have changed, before the tracker reports the failure. */
@@ -77,7 +79,7 @@ final class PinDeadlines implements PinFailurePolicy {
     @Override
     public synchronized String review(Pin pin, String error, int attempts) {
         try {
-            return services.store().now() == null ? error : record(pin, error, attempts);
+            return services.store.now() == null ? error : record(pin, error, attempts);
         } catch (ClusterException e) {
             LOG.debug("the failure of {} is not recorded, so it is retried: {}", pin.cid(), e.getMessage());
             return error;
@@ -85,7 +87,7 @@ final class PinDeadlines implements PinFailurePolicy {
     }
 
     private String record(Pin pin, String error, int attempts) {
-        Instant now = services.executors().clock().instant();
+        Instant now = services.now();
         Failure earlier = records.get(pin.cid()).orElse(null);
         Instant since = earlier == null || attempts <= 1 ? now : earlier.since();
         Failure failure = new Failure(pin.cid(), since, withDeadline(pin, error, since, now));
@@ -96,7 +98,9 @@ final class PinDeadlines implements PinFailurePolicy {
                 pastDeadlineSince = now;
             }
             services.publish(
-                    "failures.deadline", pin.cid(), "pin " + pin.cid() + " is no longer retried: its deadline passed");
+                    "failures.deadline",
+                    "pin " + pin.cid() + " is no longer retried: its deadline passed",
+                    Map.of("cid", pin.cid()));
         }
         count(earlier, -1);
         count(failure, 1);

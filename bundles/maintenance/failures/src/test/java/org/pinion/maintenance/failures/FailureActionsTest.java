@@ -45,11 +45,12 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.rpc.RpcClient;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 class FailureActionsTest {
     private final TestServices services = new TestServices();
     private final FailureActions actions =
-            new FailureActions(FailureServices.of(SELF, new ManualExecutors(), new Parts(services.context())));
+            new FailureActions(new MaintenanceParts(SELF, new ManualExecutors(), new Parts(services.context())));
     private final List<String> calls = new ArrayList<>();
     private CompletableFuture<?> response = completedFuture(null);
 

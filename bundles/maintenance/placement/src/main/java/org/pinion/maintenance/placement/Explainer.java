@@ -31,57 +31,45 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.allocator.Allocator;
-import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.monitor.Monitor;
-import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** Says for each peer why it has or would get a copy of a pin, or why not. Any thread; may block. */
 final class Explainer {
     private static final int MAX_PEERS = 1000;
     private static final Duration PREVIEW_TIMEOUT = Duration.ofSeconds(10);
 
+    private final MaintenanceParts parts;
     private final RuleEngine engine;
     private final PeerTags directory;
-    private final Part<Pinset> pinset;
-    private final Part<Placement> placement;
-    private final Part<PeerNames> names;
-    private final Part<PinSizes> sizes;
-    private final Part<ClusterConfig> config;
-    private final Part<Allocator> allocator;
-    private final Part<Monitor> monitor;
 
-    Explainer(Parts parts, RuleEngine engine, PeerTags directory) {
+    Explainer(MaintenanceParts parts, RuleEngine engine, PeerTags directory) {
+        this.parts = parts;
         this.engine = engine;
         this.directory = directory;
-        pinset = parts.of(Pinset.class);
-        placement = parts.of(Placement.class);
-        names = parts.of(PeerNames.class);
-        sizes = parts.of(PinSizes.class);
-        config = parts.of(ClusterConfig.class);
-        allocator = parts.of(Allocator.class);
-        monitor = parts.of(Monitor.class);
     }
 
     /** Explains the stored pin, or a new one if there is none or options are given. */
     PlacementExplanation explain(Cid cid, PinOptions options) {
-        Pin stored = pinset.get().get(cid).orElse(null);
+        Pin stored = parts.of(Pinset.class).get().get(cid).orElse(null);
         if (stored != null && options.equals(PinOptions.NONE)) {
             String headline = stored.type() == PinType.META
                     ? " is sharded content. Each shard is a pin with its own allocations; explain the CID of a shard."
                     : " is pinned. The reasons are those of now; the ones at the time of pinning are not recorded.";
             return new Report(stored, true).json(cid + headline, "");
         }
-        Pin pin = Pin.of(cid, engine.validate(config.get().settings().withDefaults(options)));
+        Pin pin = Pin.of(
+                cid,
+                engine.validate(parts.of(ClusterConfig.class).get().settings().withDefaults(options)));
         String intro = cid + (stored == null ? " is not pinned." : " is pinned, which is ignored here.");
         try {
-            List<PeerId> chosen = Waits.await(pinset.get().allocateBlocks(pin), PREVIEW_TIMEOUT, "explaining " + cid);
+            List<PeerId> chosen =
+                    Waits.await(parts.of(Pinset.class).get().allocateBlocks(pin), PREVIEW_TIMEOUT, "explaining " + cid);
             return new Report(pin.withAllocations(chosen), false)
                     .json(intro + " A new pin would be allocated as follows.", "");
         } catch (ClusterException failure) {
@@ -99,7 +87,7 @@ final class Explainer {
     private final class Report {
         private final Pin pin;
         private final boolean stored;
-        private final PlacementView view = placement.get().view();
+        private final PlacementView view = parts.of(Placement.class).get().view();
         private final PlacementConstraint constraint;
         private final long bytes;
         private final List<PeerId> nextInLine;
@@ -108,8 +96,7 @@ final class Explainer {
             this.pin = pin;
             this.stored = stored;
             constraint = engine.snapshot().apply(pin);
-            PinSizes known = stored ? sizes.now() : null;
-            bytes = known == null ? 0 : known.size(pin.cid()).orElse(0);
+            bytes = stored ? parts.size(pin.cid()) : 0;
             nextInLine = view.choose(pin, pin.allocations(), Set.of(), MAX_PEERS, bytes);
         }
 
@@ -152,7 +139,7 @@ final class Explainer {
             Set<PeerId> all = new LinkedHashSet<>(pin.allocations());
             all.addAll(nextInLine);
             all.addAll(view.candidates());
-            all.addAll(names.get().members());
+            all.addAll(parts.names.get().members());
             return pin.type() == PinType.META
                     ? List.of()
                     : all.stream().limit(MAX_PEERS).toList();
@@ -161,8 +148,11 @@ final class Explainer {
         private PeerExplanation row(PeerId peer) {
             Map<String, String> metrics = new LinkedHashMap<>();
             if (!pin.isEverywhere()) {
-                for (String name : allocator.get().metrics()) {
-                    monitor.get().latest(name, peer).ifPresent(metric -> metrics.put(name, metric.value()));
+                for (String name : parts.of(Allocator.class).get().metrics()) {
+                    parts.of(Monitor.class)
+                            .get()
+                            .latest(name, peer)
+                            .ifPresent(metric -> metrics.put(name, metric.value()));
                 }
             }
             return new PeerExplanation(

@@ -23,11 +23,10 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Metric;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** Reads the tags and names of peers from this peer's monitor. Any thread; never blocks. */
 final class PeerTags {
@@ -39,14 +38,12 @@ final class PeerTags {
     /** The metrics of one report expire within this time of each other. */
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final MaintenanceParts parts;
     private final Part<Monitor> monitor;
-    private final Part<PeerNames> names;
-    private final Executors executors;
 
-    PeerTags(Parts parts, Executors executors) {
+    PeerTags(MaintenanceParts parts) {
+        this.parts = parts;
         monitor = parts.of(Monitor.class);
-        names = parts.of(PeerNames.class);
-        this.executors = executors;
     }
 
     /** The names of the tags that any peer has reported. */
@@ -76,7 +73,7 @@ final class PeerTags {
             return Optional.empty();
         }
         long newest = reported.stream().mapToLong(Metric::expireUnixNanos).max().orElseThrow();
-        long oldest = Math.min(Metric.unixNanos(executors.clock().instant()), newest - REPORT_NANOS);
+        long oldest = Math.min(Metric.unixNanos(parts.now()), newest - REPORT_NANOS);
         Map<String, String> tags = new TreeMap<>();
         for (Metric metric : reported) {
             if (metric.valid()
@@ -90,13 +87,12 @@ final class PeerTags {
 
     /** The name of a peer, or its ID as text while that is unknown. */
     String name(PeerId peer) {
-        PeerNames directory = names.now();
-        return directory == null ? peer.toString() : directory.name(peer);
+        return parts.name(peer);
     }
 
     /** @throws ClusterException if no member or several have that name */
     PeerId resolve(String idOrName) {
-        PeerNames directory = names.now();
+        PeerNames directory = parts.names.now();
         if (directory == null) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, "the names of peers are not available yet; try again");
         }

@@ -13,11 +13,12 @@
  */
 package org.pinion.maintenance.placement;
 
-import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.placement.Move;
@@ -31,7 +32,7 @@ final class PinInspector {
     private final PlacementView view;
     private final Function<Pin, PlacementConstraint> constraints;
     private final Set<PeerId> live;
-    private final IdentityHashMap<RuleConstraint, List<String>> openGroups = new IdentityHashMap<>();
+    private final Map<RuleConstraint, List<String>> openGroups = new BoundedMap<>(MAX_CACHED, false);
 
     PinInspector(PlacementView view, RuleEngine engine) {
         this.view = view;
@@ -96,9 +97,6 @@ final class PinInspector {
     }
 
     private List<String> openGroups(RuleConstraint constraint) {
-        if (openGroups.size() >= MAX_CACHED) {
-            openGroups.clear();
-        }
         return openGroups.computeIfAbsent(
                 constraint,
                 key -> view.candidates().stream()

@@ -31,6 +31,7 @@ import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.PlacementRules;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** Registers the placement rules, the job that finds violations and the endpoints. */
 @Component(
@@ -50,17 +51,17 @@ public final class PlacementComponent {
             @Reference Executors executors,
             @Reference Secrets secrets) {
         parts = new Parts(context);
-        PeerTags directory = new PeerTags(parts, executors);
+        MaintenanceParts others = new MaintenanceParts(secrets.peerId(), executors, parts);
+        PeerTags directory = new PeerTags(others);
         engine = new RuleEngine(directory);
         engine.configure(SectionValues.of(section));
-        ViolationJob violations = new ViolationJob(secrets.peerId(), parts, executors, engine, directory);
+        ViolationJob violations = new ViolationJob(others, engine, directory);
         parts.provide(PlacementRules.class, engine);
         parts.provide(PinsetListener.class, violations);
         parts.provide(ProblemSource.class, violations);
         parts.provide(FigureSource.class, violations);
         parts.provide(MoveSource.class, violations);
-        parts.provide(
-                EndpointProvider.class, () -> new PlacementEndpoints(parts, executors, engine, directory).endpoints());
+        parts.provide(EndpointProvider.class, () -> new PlacementEndpoints(others, engine, directory).endpoints());
     }
 
     @Modified

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import org.pinion.common.Cursors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -28,8 +28,6 @@ import org.pinion.json.document.Documents;
 import org.pinion.json.model.placement.PlacementExplanation;
 import org.pinion.json.model.placement.PlacementOverview;
 import org.pinion.json.model.placement.PlacementViolation;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.endpoint.ApiSchema;
@@ -37,44 +35,35 @@ import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
-import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.placement.PlacementView;
-import org.pinion.spi.query.PeerNames;
-import org.pinion.toolkit.job.internal.GroupScans;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.pinion.toolkit.job.internal.Scan;
 
 /** The routes and commands {@code explain}, {@code placement} and {@code placement violations}. */
-final class PlacementEndpoints implements EndpointProvider {
+final class PlacementEndpoints {
     private static final ApiSchema TEXT = ApiSchema.STRING;
     private static final int MAX_PEERS = 1000;
 
+    private final MaintenanceParts parts;
     private final RuleEngine engine;
     private final PeerTags directory;
-    private final Explainer explainer;
     private final Part<Placement> placement;
-    private final GroupScans scans;
-    private final Part<PeerNames> names;
 
-    PlacementEndpoints(Parts parts, Executors executors, RuleEngine engine, PeerTags directory) {
+    PlacementEndpoints(MaintenanceParts parts, RuleEngine engine, PeerTags directory) {
+        this.parts = parts;
         this.engine = engine;
         this.directory = directory;
-        explainer = new Explainer(parts, engine, directory);
         placement = parts.of(Placement.class);
-        scans = new GroupScans(parts, executors);
-        names = parts.of(PeerNames.class);
     }
 
-    @Override
-    public List<Endpoint> endpoints() {
+    List<Endpoint> endpoints() {
         return Declaration.bind(declarations(), this);
     }
 
@@ -153,7 +142,7 @@ final class PlacementEndpoints implements EndpointProvider {
                         both != 0 ? both : (int) call.integer("replication-max"))
                 .metadata(metadata)
                 .build();
-        return explainer.explain(cid(call.text("cid")), options);
+        return new Explainer(parts, engine, directory).explain(cid(call.text("cid")), options);
     }
 
     private static Cid cid(String text) {
@@ -166,7 +155,7 @@ final class PlacementEndpoints implements EndpointProvider {
         PlacementConstraint constraint = new RuleConstraint(defaults, null, directory);
         StringJoiner message = new StringJoiner("\n").add("Default rules: " + defaults + ".");
         List<PlacementOverview.TaggedPeer> peers = new ArrayList<>();
-        for (PeerId peer : names.get().members().stream().limit(MAX_PEERS).toList()) {
+        for (PeerId peer : parts.names.get().members().stream().limit(MAX_PEERS).toList()) {
             Map<String, String> tags = directory.of(peer).orElse(Map.of());
             String refusal = view.refusal(peer, 0)
                     .or(() -> Optional.ofNullable(constraint.verdict(peer).refusal()))
@@ -180,24 +169,14 @@ final class PlacementEndpoints implements EndpointProvider {
 
     private List<PlacementViolation> violations(EndpointCall call) {
         String after = call.text("after");
-        long limit = call.integer("limit");
         PinInspector inspector = new PinInspector(placement.get().view(), engine);
-        List<PlacementViolation> rows = new ArrayList<>();
-        Predicate<Pin> sink = pin -> {
-            inspector
-                    .violation(pin)
-                    .ifPresent(found -> rows.add(new PlacementViolation(
-                            pin.cid(), pin.options().name(), found.kind().text(), found.describe(directory))));
-            return rows.size() < limit;
-        };
-        Scan<Cid, Pin> pins = scans.pinsByCid(
-                group -> inspector.violation(scans.template(group)).isPresent());
+        Scan<Cid, Pin> pins = parts.scans.pinsByCid(
+                group -> inspector.violation(parts.scans.template(group)).isPresent());
         pins.seek(after.isEmpty() ? null : cid(after));
-        while (!pins.advance(sink) && rows.size() < limit) {
-            if (!Waits.pause(pins.next().delay().orElseThrow(), new CompletableFuture<>())) {
-                throw new ClusterException(ErrorCode.UNAVAILABLE, "listing the violations was interrupted; try again");
-            }
-        }
-        return rows;
+        Function<Pin, Optional<PlacementViolation>> row = pin -> inspector
+                .violation(pin)
+                .map(found -> new PlacementViolation(
+                        pin.cid(), pin.options().name(), found.kind().text(), found.describe(directory)));
+        return Cursors.present(pins.remaining(Waits::pause), row).take((int) call.integer("limit"));
     }
 }

@@ -46,12 +46,7 @@ final class RuleConstraint implements PlacementConstraint {
 
     @Override
     public Verdict verdict(PeerId peer) {
-        Verdict verdict = verdicts.get(peer);
-        if (verdict == null) {
-            verdict = judge(peer);
-            verdicts.put(peer, verdict);
-        }
-        return verdict;
+        return verdicts.computeIfAbsent(peer, this::judge);
     }
 
     private Verdict judge(PeerId peer) {

@@ -13,11 +13,11 @@
  */
 package org.pinion.maintenance.placement;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.pinion.common.BoundedMap;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -60,14 +60,14 @@ final class RuleEngine implements PlacementRules {
     boolean appliesTo(Pin pin) {
         return !pin.isEverywhere()
                 && pin.type() != PinType.META
-                && (hasDefaults() || !Rules.own(pin.options()).isEmpty());
+                && (hasDefaults() || !PlacementRules.of(pin.options()).isEmpty());
     }
 
     @Override
     public PinOptions validate(PinOptions options) {
         Rules own;
         try {
-            own = NO_RULES.overriddenBy(Rules.own(options));
+            own = NO_RULES.overriddenBy(PlacementRules.of(options));
         } catch (IllegalArgumentException e) {
             throw invalid(String.valueOf(e.getMessage()));
         }
@@ -114,24 +114,13 @@ final class RuleEngine implements PlacementRules {
         Rules base = defaults;
         PlacementConstraint byDefault =
                 base.isEmpty() ? PlacementConstraint.NONE : new RuleConstraint(base, null, directory);
-        Map<Map<String, String>, PlacementConstraint> cache = new HashMap<>();
+        Map<Map<String, String>, PlacementConstraint> cache = new BoundedMap<>(MAX_CACHED, false);
         return pin -> {
             if (pin.isEverywhere() || pin.type() == PinType.META) {
                 return PlacementConstraint.NONE;
             }
-            Map<String, String> own = Rules.own(pin.options());
-            if (own.isEmpty()) {
-                return byDefault;
-            }
-            PlacementConstraint constraint = cache.get(own);
-            if (constraint == null) {
-                if (cache.size() >= MAX_CACHED) {
-                    cache.clear();
-                }
-                constraint = constraint(base, own);
-                cache.put(Map.copyOf(own), constraint);
-            }
-            return constraint;
+            Map<String, String> own = PlacementRules.of(pin.options());
+            return own.isEmpty() ? byDefault : cache.computeIfAbsent(own, key -> constraint(base, key));
         };
     }
 

@@ -16,12 +16,10 @@ package org.pinion.maintenance.placement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.json.model.placement.PlacementOverview;
-import org.pinion.spi.PinOptions;
 import org.pinion.spi.placement.PlacementRules;
 
 /**
@@ -54,14 +52,6 @@ record Rules(List<Term> require, List<Term> exclude, String spread) {
         public String toString() {
             return key + "=" + value;
         }
-    }
-
-    /** The metadata that holds the own rules of a pin. */
-    static SortedMap<String, String> own(PinOptions options) {
-        SortedMap<String, String> metadata = options.metadata();
-        return metadata.isEmpty()
-                ? metadata
-                : metadata.subMap(PlacementRules.METADATA_PREFIX, PlacementRules.METADATA_PREFIX + Character.MAX_VALUE);
     }
 
     /**

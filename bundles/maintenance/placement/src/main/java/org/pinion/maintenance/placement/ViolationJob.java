@@ -26,30 +26,24 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
-import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.events.Event;
-import org.pinion.spi.events.EventLog;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.spi.state.internal.PinGroups;
-import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.internal.GroupScans;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /**
  * Counts the pins that break their rules, and proposes moves for those that are spread unevenly. It has no timer: a request for
@@ -66,15 +60,11 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
 
     private static final int MAX_QUEUED_MOVES = 10_000;
 
-    private final PeerId self;
+    private final MaintenanceParts parts;
     private final RuleEngine engine;
     private final PeerTags directory;
     private final Part<Placement> placement;
-    private final Part<PinState> state;
-    private final Part<PinSizes> sizes;
     private final Part<ReplicaController> controller;
-    private final Part<EventLog> events;
-    private final GroupScans scans;
     private final Job job;
     private final LastingProblem violated;
     private final LastingProblem unknownTag;
@@ -94,21 +84,17 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
         Cid lowest;
     }
 
-    ViolationJob(PeerId self, Parts parts, Executors executors, RuleEngine engine, PeerTags directory) {
-        this.self = self;
+    ViolationJob(MaintenanceParts parts, RuleEngine engine, PeerTags directory) {
+        this.parts = parts;
         this.engine = engine;
         this.directory = directory;
         placement = parts.of(Placement.class);
-        state = parts.of(PinState.class);
-        sizes = parts.of(PinSizes.class);
         controller = parts.of(ReplicaController.class);
-        events = parts.of(EventLog.class);
-        scans = new GroupScans(parts, executors);
-        violated = new LastingProblem("placement-violated", PATIENCE, executors);
-        unknownTag = new LastingProblem("placement-tag-unknown", PATIENCE, executors);
-        state.listen(() -> pinsChanged = true);
-        job = Job.define("placement.violations", JobScope.EVERY_PEER, parts, executors)
-                .needs(state, parts.of(PinGroups.class), placement)
+        violated = new LastingProblem("placement-violated", PATIENCE, parts.executors);
+        unknownTag = new LastingProblem("placement-tag-unknown", PATIENCE, parts.executors);
+        parts.state.listen(() -> pinsChanged = true);
+        job = parts.job("placement.violations", JobScope.EVERY_PEER)
+                .needs(parts.state, parts.of(PinGroups.class), placement)
                 .debounce(MIN_PAUSE)
                 .paced(PAUSE_FACTOR, MAX_PAUSE)
                 .pausable()
@@ -139,7 +125,7 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
     /** The moves are only taken on the peer that controls repairs, so this job has no election of its own. */
     private boolean isResponsible() {
         ReplicaController repairs = controller.now();
-        return repairs == null || repairs.controllingPeer().orElse(self).equals(self);
+        return repairs == null || repairs.controllingPeer().orElse(parts.self).equals(parts.self);
     }
 
     private Next check(JobRun run) {
@@ -151,7 +137,7 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
             scannedUnder = List.of();
             Tally found = new Tally();
             PinInspector inspector = new PinInspector(view, engine);
-            if (scans.groups().finish(run, group -> count(group, inspector, found))) {
+            if (parts.scans.groups().finish(run, group -> count(group, inspector, found))) {
                 scannedUnder = conditions;
                 publish(found, controller.now());
             }
@@ -173,7 +159,7 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
     }
 
     private void count(PinGroups.Group group, PinInspector inspector, Tally found) {
-        Pin pin = scans.template(group.key());
+        Pin pin = parts.scans.template(group.key());
         if (!engine.appliesTo(pin)) {
             return;
         }
@@ -184,7 +170,7 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
         }
         found.total += group.pins();
         found.counts.merge(violation.kind(), group.pins(), Long::sum);
-        for (Pin first : scans.first(group.key(), 1)) {
+        for (Pin first : parts.scans.first(group.key(), 1)) {
             if (found.lowest == null || first.cid().compareTo(found.lowest) < 0) {
                 String cause = violation.describe(directory);
                 found.lowest = first.cid();
@@ -193,7 +179,8 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
         }
         // A later check finds those that do not fit.
         if (violation.kind() == Violation.Kind.UNEVEN && found.uneven.remainingCapacity() > 0) {
-            scans.first(group.key(), found.uneven.remainingCapacity())
+            parts.scans
+                    .first(group.key(), found.uneven.remainingCapacity())
                     .forEach(uneven -> found.uneven.add(uneven.cid()));
         }
     }
@@ -201,13 +188,10 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
     private void publish(Tally found, @Nullable ReplicaController repairs) {
         boolean wasViolated = tally.total > 0;
         tally = found;
-        EventLog log = events.now();
-        if (log != null && wasViolated != (found.total > 0)) {
-            log.publish(
-                    wasViolated
-                            ? new Event(
-                                    "placement.satisfied", Map.of("message", "all pins satisfy their placement rules"))
-                            : new Event("placement.violated", Map.of("message", summary(found), "pins", found.total)));
+        if (wasViolated && found.total == 0) {
+            parts.publish("placement.satisfied", "all pins satisfy their placement rules", Map.of());
+        } else if (!wasViolated && found.total > 0) {
+            parts.publish("placement.violated", summary(found), Map.of("pins", found.total));
         }
         if (repairs != null && found.total > 0) {
             repairs.wake();
@@ -270,10 +254,9 @@ final class ViolationJob implements PinsetListener, ProblemSource, FigureSource,
             return Optional.empty();
         }
         PinInspector inspector = new PinInspector(placement.get().view(), engine);
-        PinSizes known = sizes.now();
         for (Cid cid = uneven.poll(); cid != null; cid = uneven.poll()) {
-            long bytes = known == null ? 0 : known.size(cid).orElse(0);
-            Optional<Move> move = state.get().get(cid).flatMap(pin -> inspector.evenOut(pin, bytes));
+            Optional<Move> move =
+                    parts.state.get().get(cid).flatMap(pin -> inspector.evenOut(pin, parts.size(pin.cid())));
             if (move.isPresent()) {
                 return move;
             }

@@ -45,13 +45,14 @@ import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** Peers p1 (eu, ssd), p2 (eu, hdd), p3 (us, ssd), p4 without a region, and p5, which has reported no tags. */
 final class TaggedCluster implements Monitor, PeerNames, PinState, PlacementView {
     final ManualExecutors executors = new ManualExecutors();
     final TestServices services = new TestServices();
-    final Parts parts = new Parts(services.context());
-    final PeerTags directory = new PeerTags(parts, executors);
+    final MaintenanceParts parts = new MaintenanceParts(peer(1), executors, new Parts(services.context()));
+    final PeerTags directory = new PeerTags(parts);
     final RuleEngine engine = new RuleEngine(directory);
     final NavigableMap<Cid, Pin> pins = new TreeMap<>();
     final Set<PeerId> draining = new HashSet<>();

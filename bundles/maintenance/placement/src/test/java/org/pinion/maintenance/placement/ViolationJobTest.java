@@ -28,8 +28,7 @@ import org.pinion.spi.placement.Move;
 
 class ViolationJobTest {
     private final TaggedCluster cluster = new TaggedCluster();
-    private final ViolationJob monitor =
-            new ViolationJob(peer(1), cluster.parts, cluster.executors, cluster.engine, cluster.directory);
+    private final ViolationJob monitor = new ViolationJob(cluster.parts, cluster.engine, cluster.directory);
 
     @Test
     void violationsAreCountedByKindAndBecomeAProblemUntilTheyAreMended() {

@@ -31,6 +31,7 @@ import org.pinion.maintenance.rebalance.run.RebalanceJob;
 import org.pinion.maintenance.rebalance.run.RebalanceParts;
 import org.pinion.maintenance.rebalance.run.RebalanceService;
 import org.pinion.maintenance.rebalance.run.RebalanceSettings;
+import org.pinion.spi.config.Secrets;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.Problem;
@@ -59,22 +60,21 @@ public final class RebalanceComponent {
 
     /** Takes its section of service.json, and resumes a rebalance that the records show as active. */
     @Activate
-    public RebalanceComponent(BundleContext context, Map<String, Object> section, @Reference Executors executors) {
+    public RebalanceComponent(
+            BundleContext context,
+            Map<String, Object> section,
+            @Reference Executors executors,
+            @Reference Secrets secrets) {
         settings = RebalanceSettings.of(section);
         parts = new Parts(context);
         clock = executors.clock();
-        RebalanceParts others = RebalanceParts.of(parts, executors);
-        job = new RebalanceJob(parts, others, executors, this::settings);
-        endpoints = new RebalanceEndpoints(
-                new RebalanceService(others, job, clock, this::settings), new RebalanceDocuments(others));
+        RebalanceParts others = new RebalanceParts(secrets.peerId(), executors, parts, () -> settings);
+        job = new RebalanceJob(others);
+        endpoints = new RebalanceEndpoints(new RebalanceService(others, job));
         parts.provide(MoveSource.class, job);
         parts.provide(EndpointProvider.class, endpoints::endpoints);
         parts.provide(ProblemSource.class, this::problems);
         parts.provide(FigureSource.class, this::figures);
-    }
-
-    private RebalanceSettings settings() {
-        return settings;
     }
 
     @Modified

@@ -46,13 +46,11 @@ final class RebalanceEndpoints implements AutoCloseable {
             "How many of the largest moves a plan lists");
 
     private final RebalanceService service;
-    private final RebalanceDocuments documents;
     private final Semaphore watches = new Semaphore(MAX_WATCHES);
     private final CompletableFuture<Boolean> shutdown = new CompletableFuture<>();
 
-    RebalanceEndpoints(RebalanceService service, RebalanceDocuments documents) {
+    RebalanceEndpoints(RebalanceService service) {
         this.service = service;
-        this.documents = documents;
     }
 
     List<Endpoint> endpoints() {
@@ -95,7 +93,7 @@ final class RebalanceEndpoints implements AutoCloseable {
                                 .describedAs("A held rebalance resumes by itself. An incomplete one has ended at an "
                                         + "obstacle: remove the cause and start it again, or dismiss it with \"rebalance "
                                         + "stop\"."))
-                        .jsonOf((self, call) -> self.documents.status(self.service.status())),
+                        .jsonOf((self, call) -> self.service.document(self.service.status())),
                 Endpoint.get(
                                 "WaitForRebalance",
                                 "/rebalance/wait",
@@ -113,7 +111,7 @@ final class RebalanceEndpoints implements AutoCloseable {
                                 .example("{}", "starts no more moves")
                                 .describedAs(
                                         "With maintenance.rebalance.automatic, a later check can start another one."))
-                        .jsonOf((self, call) -> self.documents.status(self.service.stop())));
+                        .jsonOf((self, call) -> self.service.document(self.service.stop())));
     }
 
     private static EndpointCommand command(String words) {
@@ -128,11 +126,11 @@ final class RebalanceEndpoints implements AutoCloseable {
         if (call.flag("plan")) {
             return List.of(plan(call));
         }
-        return call.flag("wait") ? watch(service::start) : List.of(documents.status(service.start()));
+        return call.flag("wait") ? watch(service::start) : List.of(service.document(service.start()));
     }
 
     private RebalancePlan plan(EndpointCall call) {
-        return documents.plan(service.preview(), (int) call.integer("moves"));
+        return service.preview((int) call.integer("moves"));
     }
 
     private Cursor<RebalanceStatus> watch(Supplier<Rebalance> first) {
@@ -143,7 +141,7 @@ final class RebalanceEndpoints implements AutoCloseable {
                             + " clients wait for the rebalance at this peer, which is the limit; use `rebalance status`");
         }
         try {
-            return new RebalanceWatch(service, first.get(), shutdown, watches::release).map(documents::status);
+            return new RebalanceWatch(service, first.get(), shutdown, watches::release).map(service::document);
         } catch (RuntimeException e) {
             watches.release();
             throw e;

@@ -58,7 +58,7 @@ final class RebalanceWatch implements Cursor<Rebalance> {
         }
         begun = true;
         if (status.state() == State.INCOMPLETE || status.state() == State.STOPPED) {
-            throw new HttpStatusException(409, RebalanceDocuments.text(status));
+            throw new HttpStatusException(409, status.text());
         }
         return status;
     }

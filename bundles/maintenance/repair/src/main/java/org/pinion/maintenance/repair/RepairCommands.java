@@ -17,15 +17,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.repair.PeerState;
 import org.pinion.json.model.repair.RepairPause;
 import org.pinion.json.model.repair.RepairStatus;
 import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.control.DrainWatch;
 import org.pinion.maintenance.repair.control.RepairJobs;
 import org.pinion.maintenance.repair.control.StatusDocuments;
 import org.pinion.maintenance.repair.peers.Departure;
@@ -33,16 +33,12 @@ import org.pinion.maintenance.repair.peers.PeerStates;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.toolkit.text.ReportTexts;
 
 /** What the operator's commands do. Any thread; blocks. */
 final class RepairCommands {
     private static final Duration WAIT_INTERVAL = Duration.ofSeconds(1);
     private static final Duration FIRST_REPORT_POLL = Duration.ofMillis(100);
     private static final int FIRST_REPORT_POLLS = 10;
-
-    /** How often the controller may fail to answer in a row while a drain is waited for. */
-    private static final int MAX_MISSES = 120;
 
     private final RepairParts parts;
     private final PeerStates states;
@@ -65,45 +61,7 @@ final class RepairCommands {
     }
 
     RepairStatus status() {
-        StatusDocuments.Report report = documents.ofCluster();
-
-        return new RepairStatus(
-                report.state(),
-                report.holdReason(),
-                report.controller(),
-                report.controllerName(),
-                report.repairEnabled(),
-                report.movesInFlight(),
-                report.bytesInFlight(),
-                report.pinsWaiting(),
-                report.waiting(),
-                report.pinsLackingHolders(),
-                report.pinsWithoutTarget(),
-                report.pinsMoved(),
-                report.bytesMoved(),
-                report.peers(),
-                describe(report));
-    }
-
-    private static String describe(StatusDocuments.Report report) {
-        StringJoiner reasons = new StringJoiner(", ", " (", ")").setEmptyValue("");
-        report.waiting().forEach((reason, pins) -> reasons.add(reason + " " + pins));
-        StringJoiner lines = new StringJoiner("\n")
-                .add("Controller: " + report.controllerName())
-                .add("State: " + (report.holdReason().isEmpty() ? report.state() : "held, " + report.holdReason()))
-                .add("Repair of lost copies: " + (report.repairEnabled() ? "on" : "off (cluster.disable_repinning)"))
-                .add("In flight: " + amount(report.movesInFlight(), report.bytesInFlight()))
-                .add("Waiting: " + ReportTexts.pins(report.pinsWaiting()) + reasons)
-                .add("Without a target: " + ReportTexts.pins(report.pinsWithoutTarget()))
-                .add("Moved by this controller: " + amount(report.pinsMoved(), report.bytesMoved()));
-        report.peers().stream()
-                .filter(peer -> !peer.message().isEmpty())
-                .forEach(peer -> lines.add("Peer " + peer.name() + " (" + peer.state() + "): " + peer.message()));
-        return lines.toString();
-    }
-
-    private static String amount(long pins, long bytes) {
-        return ReportTexts.pins(pins) + ", " + ReportTexts.size(bytes);
+        return documents.ofCluster();
     }
 
     RepairPause setPaused(boolean paused) {
@@ -148,7 +106,7 @@ final class RepairCommands {
         // Written even if it looks unchanged, because another peer may just have deleted it.
         states.set(peer, state);
         parts.announce("repair.peer_" + state.state(), parts.name(peer) + " is " + state.state());
-        return wait ? new Progress(peer) : Cursor.of(List.of(firstReport(peer, state)));
+        return wait ? progress(peer) : Cursor.of(List.of(firstReport(peer, state)));
     }
 
     private PeerState firstReport(PeerId peer, Departure state) {
@@ -207,63 +165,26 @@ final class RepairCommands {
         states.refresh();
     }
 
-    /** The reports of a drain, about one a second. Closing it leaves the drain running. */
-    private final class Progress implements Cursor<PeerState> {
-        private final PeerId peer;
-        private boolean first = true;
-        private boolean safe;
+    /** The reports of a drain, about one a second, until the peer is safe to remove. Closing them leaves the drain running. */
+    private Cursor<PeerState> progress(PeerId peer) {
+        DrainWatch watch = new DrainWatch(documents, peer, parts.name(peer) + " is not safe to remove");
+        return Cursors.iterate(last -> last.filter(PeerState::safeToRemove).isPresent()
+                ? Optional.empty()
+                : Optional.of(nextReport(watch, last.isEmpty() ? FIRST_REPORT_POLL : WAIT_INTERVAL)));
+    }
 
-        Progress(PeerId peer) {
-            this.peer = peer;
+    private PeerState nextReport(DrainWatch watch, Duration firstPause) {
+        PeerState report = null;
+        for (Duration time = firstPause; report == null; time = WAIT_INTERVAL) {
+            pause(time);
+            report = watch.poll().orElse(null);
         }
-
-        @Override
-        public @Nullable PeerState next() {
-            for (int misses = 0; !safe; misses++) {
-                pause(first ? FIRST_REPORT_POLL : WAIT_INTERVAL);
-                first = false;
-                Optional<PeerState> report = poll(misses >= MAX_MISSES);
-                if (report.isPresent()) {
-                    return checked(report.get());
-                }
-            }
-            return null;
+        if (Objects.requireNonNullElse(report.pinsBlocked(), 0L) > 0) {
+            throw new ClusterException(
+                    ErrorCode.NOT_ENOUGH_PEERS,
+                    report.name() + " is not safe to remove: " + report.message()
+                            + ". The drain goes on when that is fixed");
         }
-
-        private Optional<PeerState> poll(boolean last) {
-            Departure state = states.of(peer);
-            if (state == null) {
-                throw new ClusterException(
-                        ErrorCode.UNAVAILABLE, "the drain of " + parts.name(peer) + " was cancelled");
-            }
-            try {
-                Optional<PeerState> report = documents.drainOf(peer, state);
-                if (report.isEmpty() && last) {
-                    throw new ClusterException(
-                            ErrorCode.UNAVAILABLE,
-                            "the controlling peer does not know of the drain; check that it trusts this peer");
-                }
-                return report;
-            } catch (ClusterException e) {
-                if (last) {
-                    throw e;
-                }
-                return Optional.empty();
-            }
-        }
-
-        private PeerState checked(PeerState report) {
-            if (Objects.requireNonNullElse(report.pinsBlocked(), 0L) > 0) {
-                throw new ClusterException(
-                        ErrorCode.NOT_ENOUGH_PEERS,
-                        parts.name(peer) + " is not safe to remove: " + report.message()
-                                + ". The drain goes on when that is fixed");
-            }
-            safe = report.safeToRemove();
-            return report;
-        }
-
-        @Override
-        public void close() {}
+        return report;
     }
 }

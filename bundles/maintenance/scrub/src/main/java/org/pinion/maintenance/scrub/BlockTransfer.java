@@ -60,12 +60,12 @@ final class BlockTransfer {
     /** Asks the pin's holders and then other members, which may have kept a copy; null if none has the block. */
     byte @Nullable [] fetch(Pin pin, Cid block) {
 
-        PeerNames names = services.names().now();
+        PeerNames names = services.names.now();
         if (names == null) {
             return null;
         }
         List<PeerId> peers = Stream.concat(pin.allocations().stream(), names.members().stream())
-                .filter(peer -> !peer.equals(services.self()) && names.isAlive(peer))
+                .filter(peer -> !peer.equals(services.self) && names.isAlive(peer))
                 .distinct()
                 .limit(MAX_PEERS)
                 .toList();
@@ -84,7 +84,7 @@ final class BlockTransfer {
 
     private byte[] fetchFrom(PeerId peer, Cid block) {
         ByteArrayOutputStream data = new ByteArrayOutputStream();
-        services.queries().stream(peer, ScrubProtocol.query(BlockPart.class), new Request("block", block))
+        services.queries.stream(peer, ScrubProtocol.query(BlockPart.class), new Request("block", block))
                 .take(MAX_BLOCK_BYTES / PART_BYTES)
                 .forEach(part -> data.writeBytes(part.data()));
         return data.toByteArray();

@@ -26,7 +26,6 @@ import org.pinion.maintenance.scrub.ResumableWalk.Step;
 import org.pinion.maintenance.scrub.ScrubRows.Damage;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.events.Event;
 import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,8 +131,7 @@ final class DamageRepair {
         if (unrepaired.get() + progress.repaired.get() <= MAX_ANNOUNCED) {
             String message = "block " + damage.block() + " of pin " + damage.root() + " " + what;
             LOG.warn("{}", message);
-            services.publish(
-                    new Event(type, Map.of("cid", damage.root(), "block", damage.block(), "message", message)));
+            services.publish(type, message, Map.of("cid", damage.root(), "block", damage.block()));
         }
     }
 

@@ -56,13 +56,12 @@ public final class ScrubComponent implements EndpointProvider, ProblemSource, Fi
             @Reference Secrets secrets) {
         ScrubSettings settings = ScrubSettings.of(properties);
         parts = new Parts(context);
-        services = ScrubServices.of(secrets.peerId(), executors, parts);
-        ScrubRows rows = new ScrubRows(services.store());
-        job = new ScrubJob(services, parts, rows, settings);
+        services = new ScrubServices(secrets.peerId(), executors, parts);
+        ScrubRows rows = new ScrubRows(services.store);
+        job = new ScrubJob(services, rows, settings);
         ScrubQueries queries = new ScrubQueries(services, rows, job);
-        services.queries()
-                .answerWithStream(
-                        ScrubProtocol.query(Record.class), (caller, request) -> Cursor.of(queries.answer(request)));
+        services.queries.answerWithStream(
+                ScrubProtocol.query(Record.class), (caller, request) -> Cursor.of(queries.answer(request)));
     }
 
     @Modified

@@ -16,12 +16,13 @@ package org.pinion.maintenance.scrub;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
@@ -42,7 +43,6 @@ import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.EndpointCall;
 import org.pinion.spi.endpoint.EndpointCommand;
-import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.flow.Cursor;
@@ -50,7 +50,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.query.PeerOutcome;
 
 /** The routes and commands of the scrub. Each asks all peers concurrently, and has a line for those that did not answer. */
-final class ScrubEndpoints implements EndpointProvider {
+final class ScrubEndpoints {
     private static final String UNKNOWN = "unknown";
     private static final Parameter PEER =
             Parameter.query("peer", ApiSchema.PEER, "The ID or name of one peer; all peers if it is missing");
@@ -61,8 +61,7 @@ final class ScrubEndpoints implements EndpointProvider {
         this.services = services;
     }
 
-    @Override
-    public List<Endpoint> endpoints() {
+    List<Endpoint> endpoints() {
         return Declaration.bind(declarations(), this);
     }
 
@@ -125,63 +124,42 @@ final class ScrubEndpoints implements EndpointProvider {
                 .filter(status -> status.state().equals(UNKNOWN))
                 .map(ScrubStatus::peername)
                 .toList();
-        Iterator<ScrubStatus> lines = statuses.iterator();
-        return new Cursor<>() {
-            @Override
-            public @Nullable ScrubStatus next() {
-                if (!lines.hasNext() && !failed.isEmpty()) {
-                    throw new ClusterException(
-                            ErrorCode.UNAVAILABLE, "the scrub did not " + action + " on " + String.join(", ", failed));
-                }
-                return lines.hasNext() ? lines.next() : null;
+        return Cursors.followedBy(Cursor.of(statuses), () -> {
+            if (failed.isEmpty()) {
+                return null;
             }
-
-            @Override
-            public void close() {}
-        };
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE, "the scrub did not " + action + " on " + String.join(", ", failed));
+        });
     }
 
     private List<ScrubStatus> statuses(EndpointCall call, String action, Function<Status, String> text) {
         return ask(peers(call), Status.class, new Request(action, null)).stream()
-                .map(outcome -> status(outcome, text))
+                .map(outcome -> line(ScrubStatus.class, outcome, text))
                 .toList();
     }
 
-    private ScrubStatus status(PeerOutcome<Status> outcome, Function<Status, String> text) {
-        PeerId peer = outcome.peer();
-        String name = name(outcome);
-        if (outcome.response().isEmpty()) {
-            String error = error(outcome);
-            String message = name + ": " + error;
-            return new ScrubStatus(
-                    peer, name, UNKNOWN, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                    error, message);
+    /** The line for a peer's response, or for its failure. */
+    private <R extends Record, L extends Record> L line(
+            Class<L> type, PeerOutcome<R> outcome, Function<R, String> text) {
+        if (outcome.response().isPresent()) {
+            return line(type, outcome.peer(), Documents.toMap(outcome.orThrow()), text.apply(outcome.orThrow()));
         }
-        Status status = outcome.orThrow();
-        return new ScrubStatus(
-                peer,
-                name,
-                status.state(),
-                status.automatic(),
-                status.started(),
-                status.finished(),
-                status.next(),
-                status.pausedUntil(),
-                status.percent(),
-                status.pins(),
-                status.blocks(),
-                status.bytes(),
-                status.skipped(),
-                status.found(),
-                status.repaired(),
-                status.unrepairable(),
-                status.error(),
-                name + ": " + text.apply(status));
+        String error = (outcome.isUnknown() ? "did not answer: " : "cannot scrub: ") + outcome.error();
+        return line(type, outcome.peer(), Map.of("state", UNKNOWN, "error", error), error);
+    }
+
+    /** A line has the fields of the {@linkplain ScrubProtocol response}, and those that name the peer. */
+    private <L extends Record> L line(Class<L> type, PeerId peer, Map<String, Object> response, String text) {
+        Map<String, Object> fields = new HashMap<>(response);
+        String name = services.name(peer);
+        fields.putAll(Map.of("peer", peer.toString(), "peername", name, "message", name + ": " + text));
+        return Documents.fromMap(fields, type);
     }
 
     private List<ScrubbedCopy> copies(EndpointCall call) {
         Cid cid = Cid.parse(call.text("cid"));
-        Pin pin = services.pins()
+        Pin pin = services.state
                 .get()
                 .get(cid)
                 .orElseThrow(() -> new ClusterException(ErrorCode.NOT_FOUND, cid + " is not part of the pin set"));
@@ -191,59 +169,35 @@ final class ScrubEndpoints implements EndpointProvider {
                     cid + " is sharded, so no peer holds a whole copy; ask for its shards, which \"pin ls\" shows");
         }
         Set<PeerId> peers = new LinkedHashSet<>(pin.allocations());
-        peers.addAll(services.names().get().members());
+        peers.addAll(services.names.get().members());
         return ask(peers, Copy.class, new Request("copy", cid)).stream()
-                .map(this::copy)
+                .map(outcome -> line(ScrubbedCopy.class, outcome, ScrubTexts::copy))
                 .filter(copy -> !pin.isRemote(copy.peer())
                         || !List.of(UNKNOWN, "absent").contains(copy.state()))
                 .toList();
     }
 
-    private ScrubbedCopy copy(PeerOutcome<Copy> outcome) {
-        PeerId peer = outcome.peer();
-        String name = name(outcome);
-        if (outcome.response().isEmpty()) {
-            return new ScrubbedCopy(peer, name, UNKNOWN, null, null, error(outcome), name + ": " + error(outcome));
-        }
-        Copy copy = outcome.orThrow();
-        String message = name + ": " + ScrubTexts.copy(copy);
-        return new ScrubbedCopy(peer, name, copy.state(), copy.verified(), copy.damagedBlocks(), null, message);
-    }
-
     private List<DamagedBlock> damage(EndpointCall call) {
         List<DamagedBlock> lines = new ArrayList<>();
         for (PeerOutcome<Findings> outcome : ask(peers(call), Findings.class, new Request("damage", null))) {
-            PeerId peer = outcome.peer();
-            String name = name(outcome);
             if (outcome.response().isEmpty()) {
-                lines.add(new DamagedBlock(
-                        peer, name, UNKNOWN, null, null, null, error(outcome), name + ": " + error(outcome)));
+                lines.add(line(DamagedBlock.class, outcome, none -> ""));
             }
             for (Finding one : outcome.response().map(Findings::damage).orElse(List.of())) {
-                String message = name + ": " + ScrubTexts.damage(one);
-                lines.add(
-                        new DamagedBlock(peer, name, null, one.cid(), one.block(), one.since(), one.error(), message));
+                lines.add(line(DamagedBlock.class, outcome.peer(), Documents.toMap(one), ScrubTexts.damage(one)));
             }
         }
         return lines;
     }
 
     private List<PeerId> peers(EndpointCall call) {
-        PeerNames names = services.names().get();
+        PeerNames names = services.names.get();
         return call.text("peer").isEmpty() ? names.members() : List.of(names.resolve(call.text("peer")));
     }
 
     private <R extends Record> List<PeerOutcome<R>> ask(Collection<PeerId> peers, Class<R> response, Request request) {
-        return services.queries().askAll(peers, ScrubProtocol.query(response), request).stream()
-                .sorted(Comparator.comparing(this::name))
+        return services.queries.askAll(peers, ScrubProtocol.query(response), request).stream()
+                .sorted(Comparator.comparing(outcome -> services.name(outcome.peer())))
                 .toList();
-    }
-
-    private static String error(PeerOutcome<?> outcome) {
-        return (outcome.isUnknown() ? "did not answer: " : "cannot scrub: ") + outcome.error();
-    }
-
-    private String name(PeerOutcome<?> outcome) {
-        return services.names().get().name(outcome.peer());
     }
 }

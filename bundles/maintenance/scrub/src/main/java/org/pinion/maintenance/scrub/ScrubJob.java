@@ -20,15 +20,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.maintenance.scrub.ScrubRows.Requests;
-import org.pinion.spi.Pin;
-import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
-import org.pinion.toolkit.job.internal.Scan;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**
@@ -47,7 +43,6 @@ final class ScrubJob {
 
     private final ScrubServices services;
     private final ScrubRows rows;
-    private final Scan<Cid, Pin> scan;
     private final Job job;
     private volatile ScrubSettings settings;
     private volatile @Nullable ScrubPass pass;
@@ -57,13 +52,12 @@ final class ScrubJob {
     private boolean unsaved;
     private long savedNanos;
 
-    ScrubJob(ScrubServices services, Parts parts, ScrubRows rows, ScrubSettings settings) {
+    ScrubJob(ScrubServices services, ScrubRows rows, ScrubSettings settings) {
         this.services = services;
         this.rows = rows;
         this.settings = settings;
-        savedNanos = services.executors().nanoTime();
-        scan = Scan.ofPins(parts, services.executors());
-        job = Job.define("scrub.pass", JobScope.EVERY_PEER, parts, services.executors())
+        savedNanos = services.executors.nanoTime();
+        job = services.job("scrub.pass", JobScope.EVERY_PEER)
                 .backoff(new Backoff(RETRY_DELAY, RETRY_DELAY))
                 .build(this::turn);
         job.wakeAfter(FIRST_DELAY);
@@ -83,7 +77,7 @@ final class ScrubJob {
         ScrubPass loaded = pass;
         if (loaded == null) {
             requests = rows.requests();
-            loaded = new ScrubPass(services, rows, scan);
+            loaded = new ScrubPass(services, rows);
             pass = loaded;
         }
         return loaded;
@@ -137,7 +131,7 @@ final class ScrubJob {
             return until(requests.pausedUntil());
         }
         beginIfDue(current, now);
-        long began = services.executors().nanoTime();
+        long began = services.executors.nanoTime();
         long bytes = 0;
         while (!run.isStopping()
                 && now.timeFor(bytes).compareTo(TURN) < 0
@@ -172,8 +166,7 @@ final class ScrubJob {
 
     private synchronized void beginIfDue(ScrubPass current, ScrubSettings now) {
         ScrubProgress progress = current.progress();
-        boolean due =
-                now.automatic() && !now.nextStart(services.self(), progress).isAfter(services.now());
+        boolean due = now.automatic() && !now.nextStart(services.self, progress).isAfter(services.now());
         if (!progress.running && (due || requests.start())) {
             current.begin();
         }
@@ -185,7 +178,7 @@ final class ScrubJob {
     /** When the next automatic pass starts; empty if none is planned. Never blocks. */
     Optional<Instant> nextStart() {
         ScrubSettings now = settings;
-        return scheduled().map(progress -> now.nextStart(services.self(), progress));
+        return scheduled().map(progress -> now.nextStart(services.self, progress));
     }
 
     /** Since when the scrub is overdue; empty if it is not. Never blocks. */
@@ -203,14 +196,14 @@ final class ScrubJob {
             current.checkpoint();
             unsaved = false;
         }
-        savedNanos = services.executors().nanoTime();
+        savedNanos = services.executors.nanoTime();
     }
 
     private Duration since(long nanos) {
-        return Duration.ofNanos(services.executors().nanoTime() - nanos);
+        return Duration.ofNanos(services.executors.nanoTime() - nanos);
     }
 
     private Next until(Instant time) {
-        return Next.at(time, services.executors().clock());
+        return Next.at(time, services.executors.clock());
     }
 }

@@ -22,7 +22,6 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.ScrubbableStore;
-import org.pinion.spi.events.Event;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.job.JobRun;
@@ -53,8 +52,8 @@ final class ScrubPass {
     private boolean filesDone;
 
     /** Loads the stored position; blocks on the disk. */
-    ScrubPass(ScrubServices services, ScrubRows rows, Scan<Cid, Pin> scan) {
-        this.scan = scan;
+    ScrubPass(ScrubServices services, ScrubRows rows) {
+        scan = services.allPins();
         this.services = services;
         this.rows = rows;
         progress = rows.progress();
@@ -80,7 +79,7 @@ final class ScrubPass {
         verifier.forgetBlocks();
         checkpoint();
         LOG.info("scrub started");
-        services.publish(new Event("scrub.started", Map.of("message", "scrub started")));
+        services.publish("scrub.started", "scrub started", Map.of());
     }
 
     void checkpoint() {
@@ -108,7 +107,7 @@ final class ScrubPass {
         mayHaveQueued = queued != null;
         if (queued != null) {
             verifier.forgetBlocks();
-            services.pins().get().get(queued).ifPresent(verifier::begin);
+            services.state.get().get(queued).ifPresent(verifier::begin);
         } else if (progress.running && progress.position == null && !filesDone) {
             return verifyNextFile();
         } else if (progress.running) {
@@ -123,7 +122,7 @@ final class ScrubPass {
     /** Precedes the pins, whose blocks may come from the datastore's cache. A restart repeats it. */
     private long verifyNextFile() {
         if (files == null) {
-            files = services.store().get() instanceof ScrubbableStore store ? store.beginScrub() : Cursor.empty();
+            files = services.store.get() instanceof ScrubbableStore store ? store.beginScrub() : Cursor.empty();
         }
         Cursor<Long> current = files;
         try {
@@ -135,7 +134,7 @@ final class ScrubPass {
         } catch (CorruptDataException corrupt) {
             String message = "the scrub found damage that it cannot repair: " + corrupt.getMessage();
             LOG.error("{}", message);
-            services.publish(new Event("scrub.damaged", Map.of("message", message)));
+            services.publish("scrub.damaged", message, Map.of());
             return LOOKUP_COST;
         } catch (ClusterException unavailable) {
             files = null;
@@ -166,7 +165,7 @@ final class ScrubPass {
     }
 
     private void finish() {
-        PinState pins = services.pins().get();
+        PinState pins = services.state.get();
         rows.deleteVerified(cid -> !pins.contains(cid));
         rows.deleteEntered();
         progress.finished = services.now();
@@ -177,6 +176,6 @@ final class ScrubPass {
                 + (repaired + repair.unrepaired()) + " damaged, " + repaired + " repaired; " + progress.skipped
                 + " pins skipped";
         LOG.info("{}", message);
-        services.publish(new Event("scrub.finished", Map.of("message", message)));
+        services.publish("scrub.finished", message, Map.of());
     }
 }

@@ -91,10 +91,7 @@ final class ScrubQueries {
                 inSeconds(progress.finished),
                 active ? null : inSeconds(job.nextStart().orElse(null)),
                 paused ? inSeconds(requests.pausedUntil()) : null,
-                active
-                        ? Math.min(
-                                99, 100 * done / Math.max(services.pins().get().size(), 1))
-                        : null,
+                active ? Math.min(99, 100 * done / Math.max(services.state.get().size(), 1)) : null,
                 counts.pins.get(),
                 counts.blocks.get(),
                 counts.bytes.get(),
@@ -106,7 +103,7 @@ final class ScrubQueries {
     }
 
     private Copy copy(Cid cid) {
-        Pin pin = services.pins().get().get(cid).orElse(null);
+        Pin pin = services.state.get().get(cid).orElse(null);
         if (pin == null || services.node().pinnedDepth(pin).isEmpty()) {
             return new Copy("absent", null, null);
         }
@@ -115,7 +112,7 @@ final class ScrubQueries {
         // The node also knows of damage that was found by ordinary reads.
         boolean intact = damaged == 0
                 && Waits.awaitOrCancel(
-                                services.ipfs().get().pinStatus(pin), NODE_TIMEOUT, "asking the IPFS node for " + cid)
+                                services.ipfs.get().pinStatus(pin), NODE_TIMEOUT, "asking the IPFS node for " + cid)
                         .isPinned(pin.maxDepth());
         return new Copy(
                 !intact ? "damaged" : verified == null ? "unverified" : "verified", inSeconds(verified), damaged);

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -207,13 +208,9 @@ final class ScrubRows {
     /** The number of damaged blocks of one pin, or of all if it is null. */
     long countDamage(@Nullable Cid root) {
         Column<?, ?> counted = root == null ? DAMAGE : DAMAGE.within(root.bytes(), ColumnCodec.CID);
-        long count = 0;
-        try (Cursor<Datastore.Row> rows = counted.rows(store.get())) {
-            while (rows.next() != null) {
-                count++;
-            }
-        }
-        return count;
+        LongAdder count = new LongAdder();
+        counted.rows(store.get()).forEach(row -> count.increment());
+        return count.sum();
     }
 
     private static Damage damageOf(Column.Entry<Map.Entry<Cid, Cid>, byte[]> row) {

@@ -13,49 +13,25 @@
  */
 package org.pinion.maintenance.scrub;
 
-import java.time.Instant;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
-import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.events.Event;
-import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.internal.PinState;
-import org.pinion.toolkit.query.Queries;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
 /** The services that the scrub uses. Each may be absent for a while. */
-record ScrubServices(
-        PeerId self,
-        Executors executors,
-        Part<Datastore> store,
-        Part<PinState> pins,
-        Part<IpfsConnector> ipfs,
-        Queries queries,
-        Part<PeerNames> names,
-        Part<EventLog> events) {
-    static ScrubServices of(PeerId self, Executors executors, Parts parts) {
-        return new ScrubServices(
-                self,
-                executors,
-                parts.of(Datastore.class),
-                parts.of(PinState.class),
-                parts.of(IpfsConnector.class),
-                new Queries(parts),
-                parts.of(PeerNames.class),
-                parts.of(EventLog.class));
-    }
+final class ScrubServices extends MaintenanceParts {
+    final Part<IpfsConnector> ipfs = of(IpfsConnector.class);
 
-    Instant now() {
-        return executors.clock().instant();
+    ScrubServices(PeerId self, Executors executors, Parts parts) {
+        super(self, executors, parts);
     }
 
     /** The IPFS node; blocks for a moment if its connector is absent. */
@@ -68,15 +44,8 @@ record ScrubServices(
 
     /** The pin of a CID, if it is in the pin set and the node has pinned it in that depth. */
     Optional<Pin> held(Cid root, int depth) {
-        return pins.get()
+        return state.get()
                 .get(root)
                 .filter(pin -> node().pinnedDepth(pin).stream().anyMatch(held -> held == depth));
-    }
-
-    void publish(Event event) {
-        EventLog log = events.now();
-        if (log != null) {
-            log.publish(event);
-        }
     }
 }

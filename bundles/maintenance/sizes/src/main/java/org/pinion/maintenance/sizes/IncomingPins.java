@@ -31,10 +31,8 @@ import org.pinion.spi.capacity.PinMeter;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
-import org.pinion.spi.state.internal.PinState;
-import org.pinion.toolkit.query.Queries;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.pinion.toolkit.query.Query;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,12 +48,10 @@ final class IncomingPins {
     private static final int MAX_PINS = 16_384;
     private static final int MAX_REPORTED = 1024;
 
-    private final PeerId self;
+    private final MaintenanceParts parts;
     private final SizeStore store;
-    private final Part<PinState> state;
     private final Part<IpfsConnector> connector;
     private final Part<IpfsBlocks> blocks;
-    private final Queries queries;
     private final Set<Cid> pins = ConcurrentHashMap.newKeySet();
 
     /** What the root blocks of the running pins claim, so that each is read once. */
@@ -66,16 +62,14 @@ final class IncomingPins {
     /** The bytes of a running pin that have arrived, and their total or 0. */
     private record Fetch(Cid cid, long bytes, long total) {}
 
-    IncomingPins(PeerId self, SizeStore store, Parts parts) {
-        this.self = self;
+    IncomingPins(MaintenanceParts parts, SizeStore store) {
+        this.parts = parts;
         this.store = store;
-        state = parts.of(PinState.class);
         connector = parts.of(IpfsConnector.class);
         blocks = parts.of(IpfsBlocks.class);
-        queries = new Queries(parts);
         // Another tracker does not report the end of its predecessor's operations.
         parts.of(PinTracker.class).listen(pins::clear);
-        queries.answer(FETCHING, (caller, request) -> running());
+        parts.queries.answer(FETCHING, (caller, request) -> running());
     }
 
     /** Never blocks. */
@@ -99,7 +93,11 @@ final class IncomingPins {
         for (Cid cid : pins) {
             SizeRow size = store.get(cid);
             if (size != null
-                    && state.get().get(cid).filter(pin -> !pin.isRemote(self)).isPresent()) {
+                    && parts.state
+                            .get()
+                            .get(cid)
+                            .filter(pin -> !pin.isRemote(parts.self))
+                            .isPresent()) {
                 missing = Bytes.sum(missing, Math.max(0, size.bytes() - fetched.getOrDefault(cid, 0L)));
             }
         }
@@ -122,7 +120,7 @@ final class IncomingPins {
     }
 
     private long total(Cid cid, long fetched) {
-        Pin pin = state.get().get(cid).orElse(null);
+        Pin pin = parts.state.get().get(cid).orElse(null);
         if (pin == null) {
             return 0;
         }
@@ -147,7 +145,8 @@ final class IncomingPins {
     /** Asks a peer, which may be this one, and blocks. */
     Map<Cid, FetchProgress> fetching(PeerId peer) {
         Map<Cid, FetchProgress> progress = new HashMap<>();
-        for (Fetch pin : queries.ask(peer, FETCHING, Query.EMPTY)
+        for (Fetch pin : parts.queries
+                .ask(peer, FETCHING, Query.EMPTY)
                 .response()
                 .map(Fetches::pins)
                 .orElse(List.of())) {

@@ -34,15 +34,12 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
-import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.BlockSample;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.pinion.toolkit.query.PeerOutcome;
-import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
 /** The queries {@code sizes.sample}, for a holder's samples of pins, and {@code sizes.stored}, for the pieces that a target has. Any thread; blocks. */
@@ -65,21 +62,17 @@ final class SampleExchange {
 
     private record Stored(List<Cid> cids) {}
 
-    private final Executors executors;
-    private final Queries queries;
+    private final MaintenanceParts parts;
     private final Part<IpfsConnector> connector;
-    private final Part<PeerNames> names;
     private final Part<TrustPolicy> trust;
 
     /** {@code copyWaits} is called when another peer has a copy for this one that does not fit by its last report. */
-    SampleExchange(Executors executors, Parts parts, Runnable copyWaits) {
-        this.executors = executors;
-        queries = new Queries(parts);
+    SampleExchange(MaintenanceParts parts, Runnable copyWaits) {
+        this.parts = parts;
         connector = parts.of(IpfsConnector.class);
-        names = parts.of(PeerNames.class);
         trust = parts.of(TrustPolicy.class);
-        queries.answer(SAMPLE, (caller, request) -> answer(request));
-        queries.answer(STORED, (caller, request) -> {
+        parts.queries.answer(SAMPLE, (caller, request) -> answer(request));
+        parts.queries.answer(STORED, (caller, request) -> {
             copyWaits.run();
             return new Stored(request.pieces().stream()
                     .limit(MAX_PIECES)
@@ -104,8 +97,8 @@ final class SampleExchange {
     }
 
     private BooleanSupplier within(Duration time) {
-        long began = executors.nanoTime();
-        return () -> executors.nanoTime() - began < time.toNanos();
+        long began = parts.executors.nanoTime();
+        return () -> parts.executors.nanoTime() - began < time.toNanos();
     }
 
     private DagSampler sampler(BooleanSupplier inTime) {
@@ -137,7 +130,7 @@ final class SampleExchange {
     /** Asks the holders of each pin in turn, until all have a sample or the time is up. A peer that fails is not asked again. */
     void sample(List<Pin> pins, int pieces, Duration time, BiConsumer<Cid, DagSampler.Sampled> sink) {
         BooleanSupplier inTime = within(time);
-        Set<PeerId> usable = new TreeSet<>(names.get().members());
+        Set<PeerId> usable = new TreeSet<>(parts.names.get().members());
         usable.removeIf(peer -> !isBelieved(peer));
         Map<Cid, Deque<PeerId>> open = new LinkedHashMap<>();
         for (Pin pin : pins) {
@@ -153,7 +146,7 @@ final class SampleExchange {
                     cids.add(cid);
                 }
             });
-            for (PeerOutcome<Samples> outcome : queries.askEach(
+            for (PeerOutcome<Samples> outcome : parts.queries.askEach(
                     requests.keySet(), SAMPLE, peer -> new Wanted(requests.getOrDefault(peer, List.of()), pieces))) {
                 List<Cid> cids = requests.getOrDefault(outcome.peer(), List.of());
                 List<DagSampler.Sampled> samples =
@@ -178,13 +171,13 @@ final class SampleExchange {
     Map<PeerId, List<Cid>> stored(List<PeerId> peers, List<BlockSample.Piece> pieces) {
         Map<PeerId, List<Cid>> stored = new HashMap<>();
         for (PeerOutcome<Stored> outcome :
-                queries.askAll(peers.stream().filter(this::isBelieved).toList(), STORED, new Pieces(pieces))) {
+                parts.queries.askAll(peers.stream().filter(this::isBelieved).toList(), STORED, new Pieces(pieces))) {
             outcome.response().ifPresent(response -> stored.put(outcome.peer(), response.cids()));
         }
         return stored;
     }
 
     private boolean isBelieved(PeerId peer) {
-        return names.get().isAlive(peer) && trust.get().isTrusted(peer);
+        return parts.names.get().isAlive(peer) && trust.get().isTrusted(peer);
     }
 }

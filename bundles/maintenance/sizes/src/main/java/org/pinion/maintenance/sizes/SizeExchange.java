@@ -30,12 +30,10 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.TrustPolicy;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.pinion.toolkit.query.PeerOutcome;
-import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,24 +61,18 @@ final class SizeExchange {
 
     private record Failure(boolean unsupported, long retryNanos) {}
 
-    private final PeerId self;
-    private final Executors executors;
+    private final MaintenanceParts parts;
     private final SizeStore store;
-    private final Queries queries;
-    private final Part<PeerNames> names;
     private final Part<TrustPolicy> trust;
 
     /** For the thread of {@link SizeSyncJob}. Only members have an entry. */
     private final Map<PeerId, Failure> failures = new HashMap<>();
 
-    SizeExchange(PeerId self, Executors executors, SizeStore store, Parts parts) {
-        this.self = self;
-        this.executors = executors;
+    SizeExchange(MaintenanceParts parts, SizeStore store) {
+        this.parts = parts;
         this.store = store;
-        queries = new Queries(parts);
-        names = parts.of(PeerNames.class);
         trust = parts.of(TrustPolicy.class);
-        queries.answer(GET, (caller, request) -> answer(request.cids()));
+        parts.queries.answer(GET, (caller, request) -> answer(request.cids()));
     }
 
     private Sizes answer(List<byte[]> cids) {
@@ -129,7 +121,7 @@ final class SizeExchange {
 
     /** Whether a pin has live holders, none of which is a trusted peer that measures sizes. For the thread that asks. */
     boolean hasOnlyHoldersThatDoNotMeasure(Pin pin) {
-        PeerNames members = names.now();
+        PeerNames members = parts.names.now();
         List<PeerId> alive = members == null
                 ? List.of()
                 : pin.allocations().stream().filter(members::isAlive).toList();
@@ -148,19 +140,19 @@ final class SizeExchange {
 
     /** In random order. */
     private List<PeerId> reachablePeers() {
-        PeerNames members = names.now();
+        PeerNames members = parts.names.now();
         if (members == null || trust.now() == null) {
             return List.of();
         }
         List<PeerId> peers = new ArrayList<>(members.members());
         failures.keySet().retainAll(new HashSet<>(peers));
-        long now = executors.nanoTime();
+        long now = parts.executors.nanoTime();
         peers.removeIf(peer -> {
             Failure failure = failures.get(peer);
             boolean skipped = failure != null && failure.retryNanos() - now > 0;
-            return skipped || peer.equals(self) || !members.isAlive(peer) || !isTrusted(peer);
+            return skipped || peer.equals(parts.self) || !members.isAlive(peer) || !isTrusted(peer);
         });
-        Collections.shuffle(peers, new Random(executors.random().nextLong()));
+        Collections.shuffle(peers, new Random(parts.executors.random().nextLong()));
         return peers;
     }
 
@@ -168,7 +160,7 @@ final class SizeExchange {
         Function<PeerId, Wanted> wanted = peer -> new Wanted(requests.getOrDefault(peer, List.of()).stream()
                 .map(pin -> pin.cid().bytes())
                 .toList());
-        for (PeerOutcome<Sizes> outcome : queries.askEach(requests.keySet(), GET, wanted)) {
+        for (PeerOutcome<Sizes> outcome : parts.queries.askEach(requests.keySet(), GET, wanted)) {
             PeerId peer = outcome.peer();
             if (outcome.response().isPresent()) {
                 read(outcome.orThrow().sizes(), requests.getOrDefault(peer, List.of()), found);
@@ -176,7 +168,7 @@ final class SizeExchange {
             } else {
                 LOG.debug("peer {} reported no sizes: {}", peer, outcome.error());
                 Duration skip = outcome.isUnknown() ? SKIP_SILENT : SKIP_UNSUPPORTED;
-                failures.put(peer, new Failure(!outcome.isUnknown(), executors.nanoTime() + skip.toNanos()));
+                failures.put(peer, new Failure(!outcome.isUnknown(), parts.executors.nanoTime() + skip.toNanos()));
             }
         }
     }

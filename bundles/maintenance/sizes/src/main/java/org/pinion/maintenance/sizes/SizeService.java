@@ -29,7 +29,6 @@ import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.capacity.SizeReports;
 import org.pinion.spi.consensus.PinsetListener;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.health.ProblemSource;
@@ -44,6 +43,7 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.CopyCosts;
 import org.pinion.toolkit.internal.DiskUse;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,16 +66,17 @@ final class SizeService implements SizeRecorder, SizeReports, StatusListener {
     SizeService(PeerId self, Executors executors, Parts parts, SizesSettings initial) {
         settings = initial;
         tracker = parts.of(PinTracker.class);
-        store = new SizeStore(parts.of(Datastore.class));
-        SizeExchange exchange = new SizeExchange(self, executors, store, parts);
+        MaintenanceParts others = new MaintenanceParts(self, executors, parts);
+        store = new SizeStore(others.store);
+        SizeExchange exchange = new SizeExchange(others, store);
         space = new ClusterSpace(self, executors, () -> settings, parts);
-        incoming = new IncomingPins(self, store, parts);
+        incoming = new IncomingPins(others, store);
         informer = new SpaceInformer(executors, () -> settings, parts, () -> {
             space.refresh();
             return incoming.missingBytes();
         });
         SizeLedger ledger = new SizeLedger(executors, parts, store);
-        SampleExchange samples = new SampleExchange(executors, parts, informer::reportSoon);
+        SampleExchange samples = new SampleExchange(others, informer::reportSoon);
         costs = new CopyCostService(executors, parts, space, samples);
         disks = new DiskUseService(self, parts, ledger::storedTotals, samples);
         SizeSyncJob.Sources sources =

@@ -19,7 +19,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.SortedLookup;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -128,18 +131,12 @@ final class UsageCounter {
         return pin.isEverywhere() ? peers : pin.allocations().size();
     }
 
-    private interface PinVisitor {
-        void visit(Pin pin, @Nullable SizeRow size);
-    }
-
-    private void forEachPin(PinVisitor visitor) {
+    private void forEachPin(BiConsumer<Pin, @Nullable SizeRow> visitor) {
         acquire();
-        try {
-            new PinsWithSizes(state.get(), store, null).forEach(pair -> {
-                Pin pin = pair.pin();
-                if (pin != null && pin.type() != PinType.META) {
-                    visitor.visit(pin, SizeRow.best(pin, pair.size(), store.unsaved(pin.cid())));
-                }
+        try (SortedLookup<Cid, SizeStore.Stored> sizes = new SortedLookup<>(store.scan(null), SizeStore.Stored::cid)) {
+            state.get().list(null).filter(pin -> pin.type() != PinType.META).forEach(pin -> {
+                SizeRow saved = sizes.find(pin.cid()).map(SizeStore.Stored::row).orElse(null);
+                visitor.accept(pin, SizeRow.best(pin, saved, store.unsaved(pin.cid())));
             });
         } finally {
             passes.release();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.common.SortedMerge;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -98,21 +99,8 @@ public final class GroupScans {
     public static Cursor<Pin> merged(PinGroups index, List<PinGroups.Key> groups, @Nullable Cid after) {
         SortedMerge<Pin> pins = new SortedMerge<>(Comparator.comparing(Pin::cid));
         for (PinGroups.Key group : groups) {
-            pins.add(() -> new Cursor<Pin>() {
-                private @Nullable Cid last = after;
-
-                @Override
-                public @Nullable Pin next() {
-                    try (Cursor<Pin> rest = index.pins(group, last)) {
-                        Pin pin = rest.next();
-                        last = pin == null ? last : pin.cid();
-                        return pin;
-                    }
-                }
-
-                @Override
-                public void close() {}
-            });
+            pins.add(() -> Cursors.paged(
+                    last -> index.pins(group, last.map(Pin::cid).orElse(after)).take(1)));
         }
         return pins;
     }

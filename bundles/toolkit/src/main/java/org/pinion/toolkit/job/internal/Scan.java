@@ -14,12 +14,17 @@
 package org.pinion.toolkit.job.internal;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.exec.Executors;
@@ -119,6 +124,25 @@ public final class Scan<K, T> {
             }
         }
         return false;
+    }
+
+    /**
+     * The remaining rows. Reading them blocks while the budget is spent.
+     *
+     * @param pause waits before each batch; if it returns false, reading fails with a {@link CancellationException}
+     */
+    public Cursor<T> remaining(Predicate<Duration> pause) {
+        AtomicBoolean ended = new AtomicBoolean();
+        return Cursors.paged(last -> {
+            List<T> batch = new ArrayList<>();
+            while (batch.isEmpty() && !ended.get()) {
+                if (!pause.test(next().delay().orElseThrow())) {
+                    throw new CancellationException("the scan was interrupted");
+                }
+                ended.set(advance(batch::add));
+            }
+            return batch;
+        });
     }
 
     /** When the budget allows the next batch. */

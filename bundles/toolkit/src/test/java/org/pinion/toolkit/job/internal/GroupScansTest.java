@@ -14,12 +14,14 @@
 package org.pinion.toolkit.job.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
@@ -67,6 +69,15 @@ class GroupScansTest {
             passed.forEach(pin -> pins.remove(pin.cid()));
         }
         assertThat(passed).isNotEmpty().containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @Test
+    void theRemainingRowsBeginBehindThePositionAndFailIfAPauseIsCutShort() {
+        List<Pin> expected = held();
+        Scan<Cid, Pin> scan = scans.pinsByCid(group -> group.isHeldBy(HOLDER));
+        scan.seek(expected.get(0).cid());
+        assertThatThrownBy(scan.remaining(time -> false)::next).isInstanceOf(CancellationException.class);
+        assertThat(scan.remaining(time -> true).take(100)).isEqualTo(expected.subList(1, expected.size()));
     }
 
     @Test

@@ -13,7 +13,9 @@
  */
 package org.pinion.maintenance.rebalance.plan;
 
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
+import org.pinion.common.SortedLookup;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.flow.Cursor;
@@ -30,29 +32,13 @@ public record SizedPin(Pin pin, long bytes) {
 
     /** Joins two lists that are in the order of their CIDs. Closing the result closes both. */
     public static Cursor<SizedPin> merge(Cursor<Pin> pins, Cursor<PinSizes.Entry> sizes) {
-        return new Cursor<>() {
-            private PinSizes.@Nullable Entry size;
-            private boolean sizesEnded;
-
-            @Override
-            public @Nullable SizedPin next() {
-                Pin pin = pins.next();
-                if (pin == null) {
-                    return null;
-                }
-                while (!sizesEnded && (size == null || size.cid().compareTo(pin.cid()) < 0)) {
-                    size = sizes.next();
-                    sizesEnded = size == null;
-                }
-                return new SizedPin(pin, size != null && size.cid().equals(pin.cid()) ? size.bytes() : UNKNOWN);
+        SortedLookup<Cid, PinSizes.Entry> known = new SortedLookup<>(sizes, PinSizes.Entry::cid);
+        Cursor<SizedPin> sized = pins.map(pin -> new SizedPin(
+                pin, known.find(pin.cid()).map(PinSizes.Entry::bytes).orElse(UNKNOWN)));
+        return Cursors.generate(sized::next, () -> {
+            try (known) {
+                sized.close();
             }
-
-            @Override
-            public void close() {
-                try (sizes) {
-                    pins.close();
-                }
-            }
-        };
+        });
     }
 }

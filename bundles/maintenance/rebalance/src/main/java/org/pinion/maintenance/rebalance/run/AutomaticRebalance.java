@@ -24,7 +24,6 @@ import org.pinion.maintenance.rebalance.plan.MovePlan;
 import org.pinion.maintenance.rebalance.plan.Participants;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.placement.ReplicaController;
 import org.pinion.toolkit.internal.DiskUse;
 import org.pinion.toolkit.job.JobRun;
@@ -32,32 +31,26 @@ import org.pinion.toolkit.job.JobRun;
 /** Requests a rebalance when a peer is beyond the threshold and a plan would help. For the step of {@link RebalanceJob}. */
 final class AutomaticRebalance {
     private final RebalanceParts parts;
-    private final ClusterPlanner planner;
-    private final RebalanceRecords records;
-    private final Executors executors;
     private long checkedNanos;
     private List<Object> checkedCluster = List.of();
 
-    AutomaticRebalance(RebalanceParts parts, ClusterPlanner planner, RebalanceRecords records, Executors executors) {
+    AutomaticRebalance(RebalanceParts parts) {
         this.parts = parts;
-        this.planner = planner;
-        this.records = records;
-        this.executors = executors;
-        checkedNanos = executors.nanoTime();
+        checkedNanos = parts.executors.nanoTime();
     }
 
     /** Checks if a check is due, and returns the time until the next one. */
     Duration check(RebalanceSettings settings, JobRun run) {
-        Duration left = settings.checkInterval().minusNanos(executors.nanoTime() - checkedNanos);
+        Duration left = settings.checkInterval().minusNanos(parts.executors.nanoTime() - checkedNanos);
         if (left.compareTo(Duration.ZERO) > 0) {
             return left;
         }
-        checkedNanos = executors.nanoTime();
-        if (parts.isControlling() && isQuiet(parts.controller().get())) {
-            Map<PeerId, PeerSpace> present = planner.presentPeers();
+        checkedNanos = parts.executors.nanoTime();
+        if (parts.isControlling() && isQuiet(parts.controller.get())) {
+            Map<PeerId, PeerSpace> present = parts.planner.presentPeers();
             List<Object> cluster = fingerprint(settings, present);
             if (!cluster.equals(checkedCluster) && !isEven(settings)) {
-                MovePlan plan = planner.plan(run::pause);
+                MovePlan plan = parts.planner.plan(run::pause);
                 if (!plan.pins().lacksSizes()) {
                     if (plan.work().moves() > 0 && plan.deviationBefore() > settings.threshold()) {
                         requestUnlessActive(present.keySet());
@@ -71,9 +64,9 @@ final class AutomaticRebalance {
 
     /** Whether the disks are even as they are, or without what must be garbage, such as the copies that the last rebalance moved away. */
     private boolean isEven(RebalanceSettings settings) {
-        List<Participants.Participant> peers = planner.participants().peers();
-        DiskUse disks = parts.disks().get();
-        PeerSpaces spaces = parts.spaces().get();
+        List<Participants.Participant> peers = parts.planner.participants().peers();
+        DiskUse disks = parts.disks.get();
+        PeerSpaces spaces = parts.spaces.get();
         ToLongFunction<PeerId> used =
                 peer -> spaces.of(peer).map(PeerSpace::used).orElse(0L);
         return deviation(peers, used) <= settings.threshold()
@@ -102,12 +95,12 @@ final class AutomaticRebalance {
 
     /** Starts the interval anew, so that a rebalance does not follow another one, or a stop, at once. */
     void postpone() {
-        checkedNanos = executors.nanoTime();
+        checkedNanos = parts.executors.nanoTime();
     }
 
     private void requestUnlessActive(Set<PeerId> present) {
-        if (!records.read().state().isActive()) {
-            records.request(executors.clock().instant(), true, present);
+        if (!parts.records.read().state().isActive()) {
+            parts.records.request(parts.now(), true, present);
         }
     }
 
@@ -120,6 +113,6 @@ final class AutomaticRebalance {
         Map<PeerId, Long> percent = new HashMap<>();
         present.forEach((peer, space) ->
                 percent.put(peer, Math.round(100 * (double) space.used() / (double) Math.max(1, space.capacity()))));
-        return List.of(settings, parts.state().get().size(), percent);
+        return List.of(settings, parts.state.get().size(), percent);
     }
 }

@@ -14,16 +14,12 @@
 package org.pinion.maintenance.rebalance.run;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.rebalance.plan.MovePlan;
@@ -31,23 +27,18 @@ import org.pinion.maintenance.rebalance.plan.Participants;
 import org.pinion.maintenance.rebalance.plan.PlanInput;
 import org.pinion.maintenance.rebalance.plan.RebalancePlanner;
 import org.pinion.maintenance.rebalance.plan.SizedPin;
-import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PeerSpace;
 import org.pinion.spi.capacity.PeerSpaces;
-import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.internal.DiskUse;
-import org.pinion.toolkit.job.internal.Scan;
 
 /** Gives the planner this peer's view of the cluster. Any thread; blocks on the disk and the network. */
 final class ClusterPlanner {
     private final RebalanceParts parts;
-    private final Supplier<RebalanceSettings> settings;
 
-    ClusterPlanner(RebalanceParts parts, Supplier<RebalanceSettings> settings) {
+    ClusterPlanner(RebalanceParts parts) {
         this.parts = parts;
-        this.settings = settings;
     }
 
     /** A plan for the cluster as it is. */
@@ -61,28 +52,29 @@ final class ClusterPlanner {
      * @param pause waits before each batch of pins; if it returns false, planning ends with a {@link CancellationException}
      */
     MovePlan plan(Set<Cid> failedPins, Set<PeerId> failingTargets, Predicate<Duration> pause) {
-        DiskUse disks = parts.disks().get();
-        Map<PeerId, Long> stored = disks.storedBytes(stayingPeers());
-        PlacementView view = parts.placement().get().view();
+        DiskUse disks = parts.disks.get();
+        Map<PeerId, Long> stored = disks.storedBytes(stayingPeers(true));
+        PlacementView view = parts.placement.get().view();
         return RebalancePlanner.plan(
                 new PlanInput(
                         participants(view, failingTargets, stored),
                         view,
                         failedPins,
-                        settings.get().tolerance(),
+                        parts.settings.get().tolerance(),
                         disks::samples),
-                () -> SizedPin.merge(pins(pause), parts.sizes().get().list()));
+                () -> SizedPin.merge(
+                        parts.allPins().remaining(pause), parts.sizes.get().list()));
     }
 
     /** The peers that would take part in a plan, by their last reports. */
     Participants participants() {
-        return participants(parts.placement().get().view(), Set.of(), Map.of());
+        return participants(parts.placement.get().view(), Set.of(), Map.of());
     }
 
     private Participants participants(PlacementView view, Set<PeerId> failingTargets, Map<PeerId, Long> stored) {
-        PeerSpaces spaces = parts.spaces().get();
+        PeerSpaces spaces = parts.spaces.get();
 
-        List<Participants.Report> reports = stayingPeers().stream()
+        List<Participants.Report> reports = stayingPeers(true).stream()
                 .map(peer -> new Participants.Report(
                         peer,
                         // A full peer may be no candidate, and has to give. Any other is not meant to hold pins.
@@ -95,7 +87,7 @@ final class ClusterPlanner {
                                 ? "received none of the copies that were moved to it"
                                 : view.refusal(peer, 0).orElse("")))
                 .toList();
-        return new Participants(reports, settings.get().maxCapacityRatio());
+        return new Participants(reports, parts.settings.get().maxCapacityRatio());
     }
 
     /** A report lacks the pins of the last seconds, which would look as if they shared their blocks with others. */
@@ -107,49 +99,25 @@ final class ClusterPlanner {
                 space.highWater());
     }
 
-    private Cursor<Pin> pins(Predicate<Duration> pause) {
-        Scan<Cid, Pin> scan = parts.scans().get();
-        Queue<Pin> batch = new ArrayDeque<>();
-        return new Cursor<>() {
-            private boolean ended;
-
-            @Override
-            public @Nullable Pin next() {
-                while (batch.isEmpty() && !ended) {
-                    if (!pause.test(scan.next().delay().orElseThrow())) {
-                        throw new CancellationException("the plan is no longer needed");
-                    }
-                    ended = scan.advance(batch::add);
-                }
-                return batch.poll();
-            }
-
-            @Override
-            public void close() {}
-        };
-    }
-
-    private List<PeerId> stayingPeers() {
-        PeerNames names = parts.names().get();
+    /** The members that are not leaving, and either online or offline. */
+    private List<PeerId> stayingPeers(boolean online) {
+        PeerNames names = parts.names.get();
         return names.members().stream()
-                .filter(peer -> names.isAlive(peer) && !parts.isLeaving(peer))
+                .filter(peer -> names.isAlive(peer) == online && !parts.isLeaving(peer))
                 .toList();
     }
 
-    /** The members that are offline and not leaving. */
-    List<PeerId> offlinePeers() {
-        PeerNames names = parts.names().get();
-        return names.members().stream()
-                .filter(peer -> !names.isAlive(peer) && !parts.isLeaving(peer))
-                .toList();
+    /** Puts the result of a plan in words. */
+    PlanAssessment assess(MovePlan plan) {
+        return PlanAssessment.of(plan, stayingPeers(false), parts::name);
     }
 
     /** The peers that stay in the cluster and whose metrics are all known, with their storage. */
     Map<PeerId, PeerSpace> presentPeers() {
-        Set<PeerId> candidates = Set.copyOf(parts.placement().get().view().candidates());
-        PeerSpaces spaces = parts.spaces().get();
+        Set<PeerId> candidates = Set.copyOf(parts.placement.get().view().candidates());
+        PeerSpaces spaces = parts.spaces.get();
         Map<PeerId, PeerSpace> present = new TreeMap<>();
-        for (PeerId peer : stayingPeers()) {
+        for (PeerId peer : stayingPeers(true)) {
             if (candidates.contains(peer)) {
                 spaces.of(peer).ifPresent(space -> present.put(peer, space));
             }

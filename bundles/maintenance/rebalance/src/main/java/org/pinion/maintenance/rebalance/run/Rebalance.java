@@ -21,9 +21,11 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.pinion.json.document.DocumentField;
+import org.pinion.json.model.rebalance.RebalanceStatus;
+import org.pinion.json.model.rebalance.RebalanceStatus.RebalancePeer;
 import org.pinion.maintenance.rebalance.plan.MovePlan;
 import org.pinion.spi.placement.Move;
+import org.pinion.toolkit.text.ReportTexts;
 
 /**
  * The latest rebalance of the cluster.
@@ -90,19 +92,6 @@ public record Rebalance(String id, Instant started, boolean automatic, State sta
         }
     }
 
-    /** The fields as they are stored and sent to other peers. */
-    public record Report(
-            String state,
-            String reason,
-            @DocumentField(optional = true) @Nullable String id,
-            @DocumentField(optional = true) @Nullable Instant started,
-            boolean automatic,
-            long moves,
-            long bytes,
-            long plannedMoves,
-            long plannedBytes,
-            long failedMoves) {}
-
     /** Makes the reason one line of bounded length. */
     public Rebalance {
         reason =
@@ -117,10 +106,10 @@ public record Rebalance(String id, Instant started, boolean automatic, State sta
         return new Rebalance(id, started, automatic, state, reason, newProgress);
     }
 
-    /** Its flat form. */
-    public Report report() {
+    /** Its flat form, in which the API returns it and the records keep it. */
+    RebalanceStatus document(@Nullable RebalancePeer controller) {
         boolean none = state == State.IDLE;
-        return new Report(
+        return new RebalanceStatus(
                 state.text(),
                 reason,
                 none ? null : id,
@@ -130,10 +119,29 @@ public record Rebalance(String id, Instant started, boolean automatic, State sta
                 progress.bytes,
                 progress.plannedMoves,
                 progress.plannedBytes,
-                progress.failedMoves);
+                progress.failedMoves,
+                controller,
+                text());
     }
 
-    /** Reads the fields of a {@link Report}, also as text, without loading Jackson at each start. What cannot be read is {@link #IDLE}. */
+    /** The line that commands print. */
+    public String text() {
+        if (state == State.IDLE) {
+            return "No rebalance has been requested.";
+        }
+        String text = (automatic ? "Automatic rebalance " : "Rebalance ") + state.text();
+        if (state != State.DONE && progress.plannedMoves > progress.moves) {
+            text += ": " + progress.moves + " of " + ReportTexts.count(progress.plannedMoves, "move") + ", "
+                    + ReportTexts.size(progress.bytes) + " of " + ReportTexts.size(progress.plannedBytes);
+        } else if (progress.moves > 0 || !state.isActive()) {
+            text += ": " + ReportTexts.count(progress.moves, "move") + ", " + ReportTexts.size(progress.bytes);
+        }
+        return text
+                + (progress.failedMoves > 0 ? ", " + progress.failedMoves + " given up" : "")
+                + (reason.isEmpty() ? "" : " (" + reason + ")");
+    }
+
+    /** Reads the fields of a {@link #document} from text, without loading Jackson at each start. What cannot be read is {@link #IDLE}. */
     static Rebalance ofDocument(Map<String, ?> document) {
         Function<String, String> text = key -> Objects.toString(document.get(key), "");
         ToLongFunction<String> number = key -> Long.parseLong(text.apply(key));

@@ -17,13 +17,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.maintenance.rebalance.run.Rebalance.State;
-import org.pinion.spi.events.Event;
-import org.pinion.spi.events.EventLog;
-import org.pinion.spi.exec.Executors;
-import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Move;
 import org.pinion.spi.placement.MoveSource;
 import org.pinion.toolkit.job.Job;
@@ -45,10 +40,6 @@ public final class RebalanceJob implements MoveSource {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
     private final RebalanceParts parts;
-    private final Executors executors;
-    private final Supplier<RebalanceSettings> settings;
-    private final RebalanceRecords records;
-    private final ClusterPlanner planner;
     private final AutomaticRebalance automatic;
     private final Job job;
     private volatile @Nullable RebalanceRun run;
@@ -59,19 +50,15 @@ public final class RebalanceJob implements MoveSource {
     private long reportedNanos;
 
     /** Follows the records from now on. */
-    public RebalanceJob(Parts owner, RebalanceParts parts, Executors executors, Supplier<RebalanceSettings> settings) {
+    public RebalanceJob(RebalanceParts parts) {
         this.parts = parts;
-        this.executors = executors;
-        this.settings = settings;
-        records = parts.records();
-        planner = new ClusterPlanner(parts, settings);
-        automatic = new AutomaticRebalance(parts, planner, records, executors);
-        recordedSince = executors.clock().instant();
+        automatic = new AutomaticRebalance(parts);
+        recordedSince = parts.now();
         // An election of its own could choose another peer than the one that makes the moves.
-        job = Job.define("rebalance.planning", JobScope.EVERY_PEER, owner, executors)
-                .needs(records.rows.storage())
+        job = parts.job("rebalance.planning", JobScope.EVERY_PEER)
+                .needs(parts.records.rows.storage())
                 .build(this::follow);
-        records.rows.listen(key -> job.wake());
+        parts.records.rows.listen(key -> job.wake());
         job.wake();
     }
 
@@ -81,7 +68,7 @@ public final class RebalanceJob implements MoveSource {
     }
 
     private Next follow(JobRun step) {
-        Rebalance status = records.read();
+        Rebalance status = parts.records.read();
         observe(status);
         boolean driving = status.state().isActive() && parts.isControlling();
         RebalanceRun current = run;
@@ -89,15 +76,15 @@ public final class RebalanceJob implements MoveSource {
             run = null;
             step.progress("");
             if (status.state() == State.STOPPED && current.status().id().equals(status.id())) {
-                records.report(current.status().with(State.STOPPED, ""));
+                parts.records.report(current.status().with(State.STOPPED, ""));
             }
             current = null;
         }
         if (driving) {
             if (current == null) {
-                current = new RebalanceRun(parts, planner, executors::nanoTime, status, records.expectedPeers());
+                current = new RebalanceRun(parts, status);
                 run = current;
-                reportedNanos = executors.nanoTime();
+                reportedNanos = parts.executors.nanoTime();
             }
             current.step(step);
             Rebalance.Progress progress = current.status().progress();
@@ -108,16 +95,16 @@ public final class RebalanceJob implements MoveSource {
             automatic.postpone();
             return Next.after(TICK);
         }
-        RebalanceSettings now = settings.get();
+        RebalanceSettings now = parts.settings.get();
         return now.automatic() ? Next.after(automatic.check(now, step)) : Next.IDLE;
     }
 
     /** Every write is replicated, so only the end is written at once. */
     private void report(Rebalance status, Rebalance stored) {
-        boolean due = executors.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos();
+        boolean due = parts.executors.nanoTime() - reportedNanos >= REPORT_INTERVAL.toNanos();
         if (!status.equals(stored) && (due || !status.state().isActive())) {
-            records.report(status);
-            reportedNanos = executors.nanoTime();
+            parts.records.report(status);
+            reportedNanos = parts.executors.nanoTime();
         }
     }
 
@@ -125,7 +112,7 @@ public final class RebalanceJob implements MoveSource {
         Rebalance before = recorded;
         boolean other = before == null || !before.id().equals(status.id());
         if (before == null || other || before.state() != status.state()) {
-            recordedSince = executors.clock().instant();
+            recordedSince = parts.now();
         }
         recorded = status;
         // What a peer finds at its start is not news.
@@ -151,18 +138,14 @@ public final class RebalanceJob implements MoveSource {
 
     private void announce(String type, Rebalance status, String message) {
         LOG.info("{}", message);
-        EventLog events = parts.events().now();
-        if (events != null) {
-            events.publish(new Event(
-                    type, Map.of("message", message, "state", status.state().text())));
-        }
+        parts.publish(type, message, Map.of("state", status.state().text()));
     }
 
     /** This peer's own view, which on the controlling peer is ahead of the records. Reads the disk. */
     public Rebalance localStatus() {
         // The run is read first: it is dropped only after its end has been recorded.
         RebalanceRun current = run;
-        return withRun(records.read(), current);
+        return withRun(parts.records.read(), current);
     }
 
     /** As {@link #localStatus}, from memory; empty unless this peer controls. Never blocks. */
@@ -200,7 +183,7 @@ public final class RebalanceJob implements MoveSource {
             return Optional.empty();
         }
         // The job may be busy with a long scan, and no move may begin after a stop.
-        Rebalance stored = records.read();
+        Rebalance stored = parts.records.read();
         if (!stored.state().isActive() || !stored.id().equals(current.status().id())) {
             return Optional.empty();
         }

@@ -15,85 +15,42 @@ package org.pinion.maintenance.rebalance.run;
 
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.capacity.PinSizes;
-import org.pinion.spi.config.Secrets;
-import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaController;
-import org.pinion.spi.query.PeerNames;
-import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.DiskUse;
-import org.pinion.toolkit.job.internal.Scan;
-import org.pinion.toolkit.query.Queries;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 
-/**
- * The other components that a rebalance uses.
- *
- * @param identity has this peer's ID
- * @param state the pin set
- * @param sizes the sizes of pins
- * @param spaces the storage of peers
- * @param disks what pins take on the disks
- * @param placement rules and filters
- * @param controller makes the moves
- * @param records keeps the request and the progress
- * @param names the members
- * @param queries reaches the controlling peer
- * @param events this peer's event log
- * @param scans makes a new scan of the pin set
- */
-public record RebalanceParts(
-        Part<Secrets> identity,
-        Part<PinState> state,
-        Part<PinSizes> sizes,
-        Part<PeerSpaces> spaces,
-        Part<DiskUse> disks,
-        Part<Placement> placement,
-        Part<ReplicaController> controller,
-        RebalanceRecords records,
-        Part<PeerNames> names,
-        Queries queries,
-        Part<EventLog> events,
-        Supplier<Scan<Cid, Pin>> scans) {
+/** The other components that a rebalance uses, and what its own classes share. Any thread. */
+public final class RebalanceParts extends MaintenanceParts {
+    final Part<PinSizes> sizes = of(PinSizes.class);
+    final Part<PeerSpaces> spaces = of(PeerSpaces.class);
+    final Part<DiskUse> disks = of(DiskUse.class);
+    final Part<Placement> placement = of(Placement.class);
+    final Part<ReplicaController> controller = of(ReplicaController.class);
+    final ClusterPlanner planner = new ClusterPlanner(this);
+    final RebalanceRecords records;
+    final Supplier<RebalanceSettings> settings;
+
     /** Opens all of them. */
-    public static RebalanceParts of(Parts parts, Executors executors) {
-        return new RebalanceParts(
-                parts.of(Secrets.class),
-                parts.of(PinState.class),
-                parts.of(PinSizes.class),
-                parts.of(PeerSpaces.class),
-                parts.of(DiskUse.class),
-                parts.of(Placement.class),
-                parts.of(ReplicaController.class),
-                new RebalanceRecords(parts),
-                parts.of(PeerNames.class),
-                new Queries(parts),
-                parts.of(EventLog.class),
-                () -> Scan.ofPins(parts, executors));
+    public RebalanceParts(PeerId self, Executors executors, Parts parts, Supplier<RebalanceSettings> settings) {
+        super(self, executors, parts);
+        records = new RebalanceRecords(parts);
+        this.settings = settings;
     }
 
     /** The controlling peer as this peer sees it. Never blocks. */
     public Optional<PeerId> controllingPeer() {
-        ReplicaController current = controller.now();
-        return current == null ? Optional.empty() : current.controllingPeer();
+        return Optional.ofNullable(controller.now()).flatMap(ReplicaController::controllingPeer);
     }
 
     boolean isControlling() {
-        Secrets self = identity.now();
-        return self != null && controllingPeer().filter(self.peerId()::equals).isPresent();
-    }
-
-    /** The name of a peer, or its ID. Never blocks. */
-    public String name(PeerId peer) {
-        PeerNames current = names.now();
-        return current == null ? peer.toString() : current.name(peer);
+        return controllingPeer().filter(self::equals).isPresent();
     }
 
     boolean isLeaving(PeerId peer) {

@@ -85,7 +85,7 @@ public final class RebalanceRecords {
                 Rebalance.State.RUNNING,
                 "planning",
                 Rebalance.Progress.NONE);
-        Map<String, Object> document = new LinkedHashMap<>(Documents.toMap(status.report()));
+        Map<String, Object> document = fields(status);
         document.put(
                 PEERS, peers.stream().limit(MAX_PEERS).map(PeerId::toString).collect(Collectors.joining(",")));
         rows.put(REQUEST, document);
@@ -93,7 +93,13 @@ public final class RebalanceRecords {
     }
 
     void report(Rebalance status) {
-        rows.put(PROGRESS, Documents.toMap(status.report()));
+        rows.put(PROGRESS, fields(status));
+    }
+
+    private static Map<String, Object> fields(Rebalance status) {
+        Map<String, Object> fields = new LinkedHashMap<>(Documents.toMap(status.document(null)));
+        fields.remove("message");
+        return fields;
     }
 
     void stop(String id) {

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -56,8 +55,6 @@ final class RebalanceRun {
     private static final int MAX_ROUNDS = 8;
 
     private final RebalanceParts parts;
-    private final ClusterPlanner planner;
-    private final LongSupplier nanoTime;
     private final MoveQueue queue;
     private final Scan<Cid, Pin> pins;
     private final Set<PeerId> expectedPeers;
@@ -70,21 +67,14 @@ final class RebalanceRun {
     private long lastSettledNanos;
     private long lastConfirmedNanos;
 
-    RebalanceRun(
-            RebalanceParts parts,
-            ClusterPlanner planner,
-            LongSupplier nanoTime,
-            Rebalance recorded,
-            List<PeerId> expectedPeers) {
+    RebalanceRun(RebalanceParts parts, Rebalance recorded) {
         this.parts = parts;
-        this.planner = planner;
-        this.nanoTime = nanoTime;
-        this.expectedPeers = new TreeSet<>(expectedPeers);
-        lastBusyNanos = nanoTime.getAsLong();
-        pins = parts.scans().get();
+        expectedPeers = new TreeSet<>(parts.records.expectedPeers());
+        lastBusyNanos = parts.executors.nanoTime();
+        pins = parts.allPins();
         queue = new MoveQueue(recorded.progress());
         status = recorded.with(State.RUNNING, "planning");
-        lastSettledNanos = nanoTime.getAsLong();
+        lastSettledNanos = parts.executors.nanoTime();
     }
 
     Rebalance status() {
@@ -97,8 +87,8 @@ final class RebalanceRun {
 
     /** The next move. A target reserves the full size of each version that it fetches, so a move that lacks only such space waits. */
     Optional<Move> take() {
-        PeerSpaces spaces = parts.spaces().now();
-        if (spaces == null || nanoTime.getAsLong() - lastBusyNanos > RESERVATION_TIMEOUT.toNanos()) {
+        PeerSpaces spaces = parts.spaces.now();
+        if (spaces == null || parts.executors.nanoTime() - lastBusyNanos > RESERVATION_TIMEOUT.toNanos()) {
             return queue.take(move -> false);
         }
         return queue.take(move -> spaces.of(move.target())
@@ -112,16 +102,16 @@ final class RebalanceRun {
             return;
         }
         try {
-            ReplicaController controller = parts.controller().get();
+            ReplicaController controller = parts.controller.get();
             forgetLostMoves(controller);
             if (queue.inFlight() > 0 || queue.waiting() == 0) {
-                lastBusyNanos = nanoTime.getAsLong();
+                lastBusyNanos = parts.executors.nanoTime();
             }
             Optional<String> hold = controller.holdReason();
             if (hold.isPresent()) {
                 queue.forgetFailures();
                 rounds = 0;
-                lastSettledNanos = nanoTime.getAsLong();
+                lastSettledNanos = parts.executors.nanoTime();
                 status = status.with(State.HELD, "the replica controller takes no moves: " + hold.get());
             } else {
                 advance(run, controller);
@@ -135,14 +125,14 @@ final class RebalanceRun {
     /** A controller that is replaced, or loses and regains control, never reports the moves that it had. */
     private void forgetLostMoves(ReplicaController controller) {
         if (queue.inFlight() == 0 || controller.movesInFlight() > 0) {
-            lastConfirmedNanos = nanoTime.getAsLong();
-        } else if (nanoTime.getAsLong() - lastConfirmedNanos > REPORT_TIMEOUT.toNanos()) {
+            lastConfirmedNanos = parts.executors.nanoTime();
+        } else if (parts.executors.nanoTime() - lastConfirmedNanos > REPORT_TIMEOUT.toNanos()) {
             queue.forgetInFlight();
         }
     }
 
     private void advance(JobRun run, ReplicaController controller) {
-        Set<PeerId> present = planner.presentPeers().keySet();
+        Set<PeerId> present = parts.planner.presentPeers().keySet();
         if (!present.equals(plannedPeers)) {
             queue.forgetFailures();
             rounds = 0;
@@ -152,13 +142,13 @@ final class RebalanceRun {
         }
         if (generator == null && queue.waiting() == 0 && queue.inFlight() == 0) {
             Optional<String> unsettled = unsettled(controller, present);
-            if (unsettled.isPresent() && nanoTime.getAsLong() - lastSettledNanos < SETTLE_TIMEOUT.toNanos()) {
+            if (unsettled.isPresent() && parts.executors.nanoTime() - lastSettledNanos < SETTLE_TIMEOUT.toNanos()) {
                 status = status.with(State.HELD, unsettled.get());
                 return;
             }
             plan(run, present);
         }
-        lastSettledNanos = nanoTime.getAsLong();
+        lastSettledNanos = parts.executors.nanoTime();
         if (status.state().isActive()) {
             status = status.with(State.RUNNING, "");
             while (generator != null
@@ -192,14 +182,13 @@ final class RebalanceRun {
 
     private void plan(JobRun run, Set<PeerId> present) {
         status = status.with(State.RUNNING, "planning");
-        MovePlan plan = planner.plan(queue.failedPins(), queue.failingTargets(), run::pause);
-        List<PeerId> offline = planner.offlinePeers();
+        MovePlan plan = parts.planner.plan(queue.failedPins(), queue.failingTargets(), run::pause);
         plannedPeers = present;
         expectedPeers.clear();
         expectedPeers.addAll(present);
         queue.planned(plan.work());
         if (plan.work().moves() == 0) {
-            end(PlanAssessment.of(plan, offline, parts::name));
+            end(parts.planner.assess(plan));
         } else if (rounds == MAX_ROUNDS) {
             status = status.with(
                     State.INCOMPLETE,
@@ -221,7 +210,7 @@ final class RebalanceRun {
     }
 
     private void deriveBatch(MoveGenerator moves) {
-        PinSizes sizes = parts.sizes().get();
+        PinSizes sizes = parts.sizes.get();
         boolean ended = pins.advance(pin -> {
             queue.add(moves.movesOf(new SizedPin(pin, sizes.size(pin.cid()).orElse(SizedPin.UNKNOWN))));
             return queue.waiting() < MoveQueue.BATCH;

@@ -14,13 +14,12 @@
 package org.pinion.maintenance.rebalance.run;
 
 import java.time.Duration;
-import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.document.Documents;
+import org.pinion.json.model.rebalance.RebalancePlan;
+import org.pinion.json.model.rebalance.RebalanceStatus;
+import org.pinion.json.model.rebalance.RebalanceStatus.RebalancePeer;
 import org.pinion.maintenance.rebalance.plan.MovePlan;
 import org.pinion.maintenance.rebalance.run.Rebalance.State;
 import org.pinion.spi.ClusterException;
@@ -30,39 +29,24 @@ import org.pinion.toolkit.query.Query;
 
 /** What an operator can do at any peer. Any thread that may block. */
 public final class RebalanceService {
-    private static final Query<Query.Empty, Rebalance.Report> STATUS =
-            new Query<>("rebalance.status", Query.Empty.class, Rebalance.Report.class, Duration.ofSeconds(5));
+    private static final Query<Query.Empty, Rebalance> STATUS =
+            new Query<>("rebalance.status", Query.Empty.class, Rebalance.class, Duration.ofSeconds(5));
 
     private static final int MAX_CONCURRENT_PLANS = 2;
 
-    /**
-     * A plan that is not carried out.
-     *
-     * @param plan the moves and the fill
-     * @param assessment its result in words
-     */
-    public record Preview(MovePlan plan, PlanAssessment assessment) {}
-
     private final RebalanceParts parts;
     private final RebalanceJob job;
-    private final InstantSource clock;
-    private final RebalanceRecords records;
-    private final ClusterPlanner planner;
     private final Semaphore plans = new Semaphore(MAX_CONCURRENT_PLANS);
 
     /** Reports the job's status to other peers from now on. */
-    public RebalanceService(
-            RebalanceParts parts, RebalanceJob job, InstantSource clock, Supplier<RebalanceSettings> settings) {
+    public RebalanceService(RebalanceParts parts, RebalanceJob job) {
         this.parts = parts;
         this.job = job;
-        this.clock = clock;
-        records = parts.records();
-        planner = new ClusterPlanner(parts, settings);
-        parts.queries().answer(STATUS, (caller, request) -> job.localStatus().report());
+        parts.queries.answer(STATUS, (caller, request) -> job.localStatus());
     }
 
     /** Plans from this peer's copy of the pin set, which it reads several times. */
-    public Preview preview() {
+    public RebalancePlan preview(int listedMoves) {
         if (!plans.tryAcquire()) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,
@@ -70,8 +54,8 @@ public final class RebalanceService {
                             + " rebalance plans, which is the limit; try again");
         }
         try {
-            MovePlan plan = planner.plan(time -> Waits.pause(time, new CompletableFuture<>()));
-            return new Preview(plan, PlanAssessment.of(plan, planner.offlinePeers(), parts::name));
+            MovePlan plan = parts.planner.plan(Waits::pause);
+            return new PlanDocument(parts).of(plan, parts.planner.assess(plan), listedMoves);
         } finally {
             plans.release();
         }
@@ -79,8 +63,8 @@ public final class RebalanceService {
 
     /** Requests a rebalance unless one is active, and returns the status of either. */
     public Rebalance start() {
-        records.checkWritable();
-        if (parts.controller().now() == null) {
+        parts.records.checkWritable();
+        if (parts.controller.now() == null) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE,
                     "a rebalance needs the replica controller, which is not running; start the bundle"
@@ -89,7 +73,8 @@ public final class RebalanceService {
         Rebalance status = status();
         return status.state().isActive()
                 ? status
-                : records.request(clock.instant(), false, planner.presentPeers().keySet());
+                : parts.records.request(
+                        parts.now(), false, parts.planner.presentPeers().keySet());
     }
 
     /** Stops the active rebalance, or dismisses an incomplete one. Moves in flight are completed. */
@@ -98,8 +83,8 @@ public final class RebalanceService {
         if (!status.state().isActive() && status.state() != State.INCOMPLETE) {
             return status;
         }
-        records.checkWritable();
-        records.stop(status.id());
+        parts.records.checkWritable();
+        parts.records.stop(status.id());
         return status.with(State.STOPPED, "");
     }
 
@@ -114,14 +99,14 @@ public final class RebalanceService {
             return local;
         }
         String peer = "the controlling peer " + parts.name(controller);
-        PeerOutcome<Rebalance.Report> outcome = parts.queries().ask(controller, STATUS, Query.EMPTY);
+        PeerOutcome<Rebalance> outcome = parts.queries.ask(controller, STATUS, Query.EMPTY);
         if (outcome.isUnknown()) {
             return heldIfActive(local, peer + " did not respond: " + outcome.error());
         }
         if (outcome.kind() == PeerOutcome.Kind.UNSUPPORTED) {
             return heldIfActive(local, peer + " does not run the bundle org.pinion.maintenance.rebalance");
         }
-        Rebalance remote = Rebalance.ofDocument(Documents.toMap(outcome.orThrow()));
+        Rebalance remote = outcome.orThrow();
         if (remote.id().equals(local.id())) {
             return local.state().isActive() ? remote : local;
         }
@@ -132,5 +117,12 @@ public final class RebalanceService {
 
     private static Rebalance heldIfActive(Rebalance status, String reason) {
         return status.state().isActive() ? status.with(State.HELD, reason) : status;
+    }
+
+    /** The document of a status, which names the controlling peer. */
+    public RebalanceStatus document(Rebalance status) {
+        return status.document(parts.controllingPeer()
+                .map(peer -> new RebalancePeer(peer, parts.name(peer)))
+                .orElse(null));
     }
 }

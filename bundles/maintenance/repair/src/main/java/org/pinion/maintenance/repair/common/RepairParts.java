@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.pinion.common.Waits;
@@ -26,13 +27,9 @@ import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.allocator.Allocator;
-import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.internal.Quorum;
-import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.events.Event;
-import org.pinion.spi.events.EventLog;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.monitor.Monitor;
 import org.pinion.spi.owner.OwnerMarks;
@@ -40,78 +37,36 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaMover;
-import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.spi.state.internal.PinGroups;
-import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.internal.CopyCosts;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.OwnerLookup;
 import org.pinion.toolkit.internal.StorageRule;
-import org.pinion.toolkit.job.Job;
-import org.pinion.toolkit.job.JobBuilder;
-import org.pinion.toolkit.job.JobScope;
-import org.pinion.toolkit.job.internal.GroupScans;
-import org.pinion.toolkit.query.Queries;
-import org.pinion.toolkit.text.ReportTexts;
+import org.pinion.toolkit.job.internal.MaintenanceParts;
 import org.slf4j.LoggerFactory;
 
 /** This peer and the components that the controller works with. Each of them may be absent for a while. */
-public final class RepairParts {
-    public final PeerId self;
-    public final Executors executors;
-    public final Part<ClusterConfig> config;
-    public final Part<PinState> state;
-    public final Part<Consensus> consensus;
-    public final Part<Quorum> quorum;
-    public final Part<Datastore> store;
-    public final Part<Monitor> monitor;
-    public final Part<ReplicaMover> mover;
-    public final Part<Placement> placement;
-    public final Queries queries;
-    public final Part<PeerNames> names;
-    public final Part<Allocator> allocator;
-    public final Part<PinGroups> groups;
-    public final Part<PinChanges> changes;
-    public final GroupScans scans;
-    public final CopySpace space;
-    private final Parts parts;
-    private final Part<Members> members;
-    private final Part<PinSizes> sizes;
+public final class RepairParts extends MaintenanceParts {
+    public final Part<ClusterConfig> config = of(ClusterConfig.class);
+    public final Part<Consensus> consensus = of(Consensus.class);
+    public final Part<Quorum> quorum = of(Quorum.class);
+    public final Part<Monitor> monitor = of(Monitor.class);
+    public final Part<ReplicaMover> mover = of(ReplicaMover.class);
+    public final Part<Placement> placement = of(Placement.class);
+    public final Part<Allocator> allocator = of(Allocator.class);
+    public final Part<PinGroups> groups = of(PinGroups.class);
+    public final Part<PinChanges> changes = of(PinChanges.class);
 
-    private final Part<EventLog> events;
-    private final Part<OwnerLookup> owners;
+    private final Part<Members> members = of(Members.class);
+    private final Part<OwnerLookup> owners = of(OwnerLookup.class);
+    private final Part<CopyCosts> costs = of(CopyCosts.class);
     private final Guards guards;
 
     public RepairParts(PeerId self, Executors executors, Parts parts) {
-        this.self = self;
-        this.executors = executors;
-        this.parts = parts;
-        config = parts.of(ClusterConfig.class);
-        state = parts.of(PinState.class);
-        consensus = parts.of(Consensus.class);
-        quorum = parts.of(Quorum.class);
-        store = parts.of(Datastore.class);
-        monitor = parts.of(Monitor.class);
-        mover = parts.of(ReplicaMover.class);
-        placement = parts.of(Placement.class);
-        queries = new Queries(parts);
-        names = parts.of(PeerNames.class);
-        members = parts.of(Members.class);
-        sizes = parts.of(PinSizes.class);
-        allocator = parts.of(Allocator.class);
-        groups = parts.of(PinGroups.class);
-        changes = parts.of(PinChanges.class);
-        scans = new GroupScans(parts, executors);
-        space = new CopySpace(parts);
-        events = parts.of(EventLog.class);
-        owners = parts.of(OwnerLookup.class);
+        super(self, executors, parts);
         guards = new Guards(parts);
-    }
-
-    /** Begins the definition of a job that ends with the bundle. */
-    public JobBuilder job(String name, JobScope scope) {
-        return Job.define(name, scope, parts, executors);
     }
 
     /** The stored version of a pin. Only the expiry job decides that a pin has expired, so it needs its copies until it is removed. */
@@ -135,30 +90,15 @@ public final class RepairParts {
         return guards.isKnownToBlock(cid);
     }
 
-    /** The bytes of one copy; 0 if they are unknown. */
-    public long size(Cid cid) {
-        PinSizes known = sizes.now();
-        return known == null ? 0 : known.size(cid).orElse(0);
-    }
-
-    /** The name of a peer, or its ID. */
-    public String name(PeerId peer) {
-        PeerNames known = names.now();
-        return known == null ? peer.toString() : known.name(peer);
-    }
-
-    /** The names of the first few peers, for a message. */
-    public String names(Collection<PeerId> peers) {
-        return ReportTexts.firstOf(peers.stream().sorted().map(this::name).toList(), 3);
+    /** The space that copies take. */
+    public CopyCosts costs() {
+        return Objects.requireNonNullElse(costs.now(), CopyCosts.UNMEASURED);
     }
 
     /** Logs a change of state and publishes it as an event. */
     public void announce(String type, String message) {
         LoggerFactory.getLogger("org.pinion.maintenance.repair").info("{}", message);
-        EventLog log = events.now();
-        if (log != null) {
-            log.publish(new Event(type, Map.of("message", message)));
-        }
+        publish(type, message, Map.of());
     }
 
     /**

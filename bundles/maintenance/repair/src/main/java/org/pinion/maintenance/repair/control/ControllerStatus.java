@@ -20,6 +20,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.drain.DrainReport;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
+import org.pinion.toolkit.text.ReportTexts;
 
 /**
  * What the controller on this peer knows and does. Immutable.
@@ -70,7 +71,7 @@ public record ControllerStatus(
         }
         return "no majority: " + cluster.missing().size() + " of "
                 + (cluster.present() + cluster.missing().size())
-                + " peers are offline (" + parts.names(cluster.missing())
+                + " peers are offline (" + ReportTexts.firstOf(parts.namesOf(cluster.missing()), 3)
                 + "); start them, or run \"ipfs-cluster-ctl peers retire PEER\" for each that is gone for good";
     }
 }

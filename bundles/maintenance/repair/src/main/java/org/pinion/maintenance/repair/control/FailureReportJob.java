@@ -14,16 +14,11 @@
 package org.pinion.maintenance.repair.control;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.document.DocumentField;
 import org.pinion.maintenance.repair.common.RepairParts;
 import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.spi.placement.CopyState;
@@ -45,9 +40,7 @@ final class FailureReportJob {
     private final Job job;
     private final Map<Cid, CopyState> unsent = new ConcurrentHashMap<>();
 
-    private record FailedCopies(
-            @DocumentField(optional = true) @Nullable List<Cid> noSpace,
-            @DocumentField(optional = true) @Nullable List<Cid> keepsFailing) {}
+    private record FailedCopies(Map<Cid, CopyState> copies) {}
 
     /** Passes the reports of other peers to the controller from now on. */
     FailureReportJob(RepairParts parts, RepairJobs controller) {
@@ -58,8 +51,7 @@ final class FailureReportJob {
                 .debounce(DELAY)
                 .build(run -> send());
         parts.queries.answer(QUERY, (caller, report) -> {
-            receive(caller, report.noSpace, CopyState.NO_SPACE);
-            receive(caller, report.keepsFailing, CopyState.KEEPS_FAILING);
+            controller.failedAt(caller, report.copies);
             return Query.EMPTY;
         });
     }
@@ -73,30 +65,21 @@ final class FailureReportJob {
     }
 
     private Next send() {
-        Map<CopyState, List<Cid>> cids = new EnumMap<>(CopyState.class);
+        Map<Cid, CopyState> copies = new HashMap<>();
         for (Cid cid : List.copyOf(unsent.keySet())) {
             CopyState state = unsent.remove(cid);
             if (state != null
                     && parts.currentPin(cid).filter(PinNeed::isMovable).isPresent()) {
-                cids.computeIfAbsent(state, key -> new ArrayList<>()).add(cid);
+                copies.put(cid, state);
             }
         }
-        if (!cids.isEmpty()) {
-            FailedCopies report = new FailedCopies(cids.get(CopyState.NO_SPACE), cids.get(CopyState.KEEPS_FAILING));
+        if (!copies.isEmpty()) {
             controller
                     .controllingPeer()
-                    .map(peer -> parts.queries.ask(peer, QUERY, report))
+                    .map(peer -> parts.queries.ask(peer, QUERY, new FailedCopies(copies)))
                     .filter(outcome -> outcome.kind() == PeerOutcome.Kind.FAILED)
                     .ifPresent(PeerOutcome::orThrow);
         }
         return Next.IDLE;
-    }
-
-    private void receive(PeerId holder, @Nullable List<Cid> cids, CopyState state) {
-        if (cids != null) {
-            Map<Cid, CopyState> copies = new HashMap<>();
-            cids.stream().limit(MAX_BATCH).forEach(cid -> copies.put(cid, state));
-            controller.failedAt(holder, copies);
-        }
     }
 }

@@ -26,6 +26,7 @@ import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.spi.Pin;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.toolkit.internal.DiskUse;
 import org.pinion.toolkit.job.internal.Scan;
 
 /** Counts what the pins need, from the totals of their groups. Owned by the controller's lane. */
@@ -85,10 +86,15 @@ final class PinsetCensus {
                 holders.add(holder);
             }
             if (cluster.leaving().containsKey(holder)) {
-                DrainReport.Amount before = onLeaving.computeIfAbsent(
-                        holder, peer -> new DrainReport.Amount(0, parts.space.allocatedBytes(peer)));
+                DrainReport.Amount before =
+                        onLeaving.computeIfAbsent(holder, peer -> new DrainReport.Amount(0, allocatedBytes(peer)));
                 onLeaving.put(holder, before.plus(pins, 0));
             }
         }
+    }
+
+    private long allocatedBytes(PeerId peer) {
+        DiskUse known = parts.of(DiskUse.class).now();
+        return known == null ? 0 : known.allocatedBytes(peer, false).orElse(0);
     }
 }

@@ -22,6 +22,7 @@ import org.pinion.maintenance.repair.moves.PinNeed;
 import org.pinion.maintenance.repair.peers.ClusterSnapshot;
 import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PeerSpace;
+import org.pinion.spi.capacity.PeerSpaces;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.toolkit.internal.TrashProtocol;
 
@@ -63,9 +64,10 @@ final class RepairSpaceRequests {
 
     /** Asks one peer after the other, until one has the space. */
     private void ask(Iterator<PeerId> peers, long bytes) {
-        while (peers.hasNext()) {
+        PeerSpaces spaces = parts.of(PeerSpaces.class).now();
+        while (spaces != null && peers.hasNext()) {
             PeerId peer = peers.next();
-            PeerSpace space = parts.space.of(peer).orElse(null);
+            PeerSpace space = spaces.of(peer).orElse(null);
             if (space != null && space.available() < bytes) {
                 long free = space.capacity() - space.highWater() + space.reserved() + bytes;
                 var unused = parts.queries

@@ -14,13 +14,12 @@
 package org.pinion.maintenance.repair.control;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.repair.PeerState;
@@ -40,31 +39,14 @@ import org.pinion.toolkit.text.ReportTexts;
 
 /** The status of the controller as the documents that peers exchange and the REST API returns. Any thread. */
 public final class StatusDocuments {
-    private static final Query<Query.Empty, Report> QUERY =
-            new Query<>("repair.status", Query.Empty.class, Report.class, Duration.ofSeconds(5));
+    private static final Query<Query.Empty, RepairStatus> QUERY =
+            new Query<>("repair.status", Query.Empty.class, RepairStatus.class, Duration.ofSeconds(5));
 
     private static final int MAX_PEERS = 1000;
 
-    private final RepairParts parts;
-    private final PeerStates states;
+    final RepairParts parts;
+    final PeerStates states;
     private final RepairJobs controller;
-
-    /** A {@link RepairStatus} as peers exchange it, which is without its message. */
-    public record Report(
-            String state,
-            String holdReason,
-            PeerId controller,
-            String controllerName,
-            boolean repairEnabled,
-            long movesInFlight,
-            long bytesInFlight,
-            long pinsWaiting,
-            Map<String, Long> waiting,
-            long pinsLackingHolders,
-            long pinsWithoutTarget,
-            long pinsMoved,
-            long bytesMoved,
-            List<PeerState> peers) {}
 
     /** Answers the other peers from now on. */
     public StatusDocuments(RepairParts parts, PeerStates states, RepairJobs controller) {
@@ -79,7 +61,7 @@ public final class StatusDocuments {
      *
      * @throws ClusterException {@code UNAVAILABLE} if there is none, or it does not respond
      */
-    public Report ofCluster() {
+    public RepairStatus ofCluster() {
         PeerId peer = controller
                 .controllingPeer()
                 .orElseThrow(() -> new ClusterException(
@@ -88,7 +70,7 @@ public final class StatusDocuments {
         if (peer.equals(parts.self)) {
             return local();
         }
-        PeerOutcome<Report> outcome = parts.queries.ask(peer, QUERY, Query.EMPTY);
+        PeerOutcome<RepairStatus> outcome = parts.queries.ask(peer, QUERY, Query.EMPTY);
         return outcome.response()
                 .orElseThrow(() -> new ClusterException(
                         ErrorCode.UNAVAILABLE,
@@ -98,19 +80,20 @@ public final class StatusDocuments {
 
     /** The row of a leaving peer at whichever peer controls its drain; empty until that peer knows of the drain. Blocks. */
     public Optional<PeerState> drainOf(PeerId peer, Departure state) {
-        Report report = states.local().containsKey(peer) ? local() : ofCluster();
+        RepairStatus report = states.local().containsKey(peer) ? local() : ofCluster();
         return report.peers().stream()
                 .filter(row -> row.peer().equals(peer) && Objects.equals(row.drainId(), state.id()))
                 .findFirst();
     }
 
     /** The status of the controller on this peer. */
-    private Report local() {
+    private RepairStatus local() {
         ControllerStatus status = controller.status();
         ClusterSnapshot cluster = status.cluster();
         String held = status.holdReason(parts);
         boolean busy = status.scanning() || status.moves() > 0 || status.totalWaiting() > 0;
-        Collection<DrainReport.Amount> done = status.done().values();
+        DrainReport.Amount done = status.done().values().stream()
+                .reduce(DrainReport.Amount.NONE, (sum, more) -> sum.plus(more.pins(), more.bytes()));
         // Peers that need attention come first, so that the bound cuts only healthy ones.
         List<PeerState> peers = Stream.of(
                         cluster.leaving().keySet(), status.graceLeft().keySet(), status.holders(), cluster.live())
@@ -120,8 +103,9 @@ public final class StatusDocuments {
                 .sorted(Comparator.comparing(parts::name))
                 .map(peer -> row(peer, status, held))
                 .toList();
-        return new Report(
-                states.isPaused() ? "paused" : !held.isEmpty() ? "held" : busy ? "working" : "idle",
+        String state = states.isPaused() ? "paused" : !held.isEmpty() ? "held" : busy ? "working" : "idle";
+        return new RepairStatus(
+                state,
                 held,
                 parts.self,
                 parts.name(parts.self),
@@ -132,9 +116,32 @@ public final class StatusDocuments {
                 status.waiting(),
                 status.lacking(),
                 status.unplaceable(),
-                done.stream().mapToLong(DrainReport.Amount::pins).sum(),
-                done.stream().mapToLong(DrainReport.Amount::bytes).sum(),
-                peers);
+                done.pins(),
+                done.bytes(),
+                peers,
+                describe(status, held.isEmpty() ? state : "held, " + held, done, peers));
+    }
+
+    private String describe(ControllerStatus status, String state, DrainReport.Amount done, List<PeerState> peers) {
+        StringJoiner reasons = new StringJoiner(", ", " (", ")").setEmptyValue("");
+        status.waiting().forEach((reason, pins) -> reasons.add(reason + " " + pins));
+        StringJoiner lines = new StringJoiner("\n")
+                .add("Controller: " + parts.name(parts.self))
+                .add("State: " + state)
+                .add("Repair of lost copies: "
+                        + (status.cluster().repairOn() ? "on" : "off (cluster.disable_repinning)"))
+                .add("In flight: " + amount(status.moves(), status.bytesInFlight()))
+                .add("Waiting: " + ReportTexts.pins(status.totalWaiting()) + reasons)
+                .add("Without a target: " + ReportTexts.pins(status.unplaceable()))
+                .add("Moved by this controller: " + amount(done.pins(), done.bytes()));
+        peers.stream()
+                .filter(peer -> !peer.message().isEmpty())
+                .forEach(peer -> lines.add("Peer " + peer.name() + " (" + peer.state() + "): " + peer.message()));
+        return lines.toString();
+    }
+
+    private static String amount(long pins, long bytes) {
+        return ReportTexts.pins(pins) + ", " + ReportTexts.size(bytes);
     }
 
     private PeerState row(PeerId peer, ControllerStatus status, String held) {

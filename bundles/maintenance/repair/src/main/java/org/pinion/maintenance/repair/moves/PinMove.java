@@ -236,7 +236,7 @@ final class PinMove {
 
     private List<PeerId> choose(Pin pin, List<PeerId> holders, int count) {
         if (measurement == null) {
-            measurement = parts.space.measure(pin, bytes);
+            measurement = parts.costs().measure(pin, bytes);
         }
         enter(measurement.isDone() ? Phase.RUNNING : Phase.MEASURING);
         if (phase == Phase.MEASURING) {
@@ -248,7 +248,7 @@ final class PinMove {
 
     /** The space that a copy takes on a peer. A proposal brings its own figure. */
     private long cost(Pin pin, PeerId peer) {
-        return proposal == null ? parts.space.bytes(pin, peer, bytes) : bytes;
+        return proposal == null ? parts.costs().bytes(pin, peer, bytes) : bytes;
     }
 
     /** Null if the proposal does not fit the pin any more. */
@@ -276,7 +276,7 @@ final class PinMove {
         if (proposal == null
                 && step.plan.added().size() == 1
                 && (busy.containsAll(step.plan.added())
-                        || !parts.space.preferred(step.pin).isEmpty())) {
+                        || !parts.costs().preferred(step.pin).isEmpty())) {
             guarded(() -> moves.targets
                     .bestOrIdle(step.pin, step.plan.staying(), bytes, busy, impatient)
                     .forEach(target -> waitingStep = new Step(step.pin, step.survey, step.plan.withAdded(target))));
@@ -297,7 +297,7 @@ final class PinMove {
             }
             for (PeerId peer : step.plan.added()) {
                 fetches.put(peer, new Fetch(peer, parts.executors.nanoTime()));
-                parts.space.reserve(step.pin, peer, cost(step.pin, peer));
+                parts.costs().reserve(step.pin, peer, cost(step.pin, peer));
             }
             write(step);
         });

@@ -69,7 +69,7 @@ public final class TargetChooser {
 
         if (best.isEmpty()
                 || !busy.containsAll(best)
-                || parts.space.preferred(pin).containsAll(best)) {
+                || parts.costs().preferred(pin).containsAll(best)) {
             return best;
         }
         Set<PeerId> avoided = avoided(pin, holders, 1, bytes);

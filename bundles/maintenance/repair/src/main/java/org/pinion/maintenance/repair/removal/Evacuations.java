@@ -84,7 +84,7 @@ public final class Evacuations implements PeerEvacuation {
             return others;
         }
         long size = parts.size(pin.cid());
-        RepairParts.await(parts.space.measure(pin, size));
+        RepairParts.await(parts.costs().measure(pin, size));
         List<PeerId> added = view.choose(pin, usable, Set.copyOf(pin.allocations()), count, size);
         return Stream.concat(others.stream(), added.stream()).toList();
     }

@@ -34,21 +34,17 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
-import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.toolkit.job.internal.Scan;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** Refuses the removal of an unreachable peer that may have the only copy of a pin, or of one in the trash. It changes nothing. Blocks; not thread-safe. */
-final class OnlyCopyCheck implements PeerEvacuation.Job {
+final class OnlyCopyCheck extends RemovalPass {
     /** How long the copies of a pin that has just been added may take. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration POLL = Duration.ofMillis(200);
 
-    private final RepairParts parts;
-    private final Evacuations context;
-    private final PeerId peer;
     private final Scan<Cid, Pin> pins;
     /** The pins of the current batch for which no other copy has been found yet. */
     private final List<Pin> doubtful = new ArrayList<>();
@@ -58,9 +54,7 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
     private @Nullable TrashPass trash;
 
     OnlyCopyCheck(Evacuations context, PeerId peer) {
-        this.context = context;
-        this.peer = peer;
-        parts = context.parts;
+        super(context, peer);
         pins = parts.scans.pinsByCid(group -> true);
     }
 
@@ -141,6 +135,7 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
                             + ", which is in the trash. Nothing was changed. Start it, or run \"trash empty CID\" for what you"
                             + " do not need, and run this command again; --force removes the peer regardless, and gives that content up");
         }
+        done = trash.isDone();
     }
 
     private ClusterException refusal() {
@@ -154,15 +149,7 @@ final class OnlyCopyCheck implements PeerEvacuation.Job {
     }
 
     @Override
-    public boolean isDone() {
-        return trash != null && trash.isDone();
-    }
-
-    @Override
     public PeerRemoval.Progress progress() {
         return new PeerRemoval.Progress(0, 0, 0, false);
     }
-
-    @Override
-    public void close() {}
 }

@@ -30,7 +30,6 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.placement.CopySurvey;
-import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.toolkit.job.internal.Scan;
 import org.slf4j.Logger;
@@ -40,25 +39,19 @@ import org.slf4j.LoggerFactory;
  * The last pass of {@code peers rm}: it allocates what is left of a peer's pins to others without waiting for their copies,
  * and counts the pins that have too few. Blocks; not thread-safe.
  */
-final class Reallocation implements PeerEvacuation.Job {
+final class Reallocation extends RemovalPass {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.repair");
 
-    private final RepairParts parts;
-    private final Evacuations context;
-    private final PeerId peer;
     private final boolean gone;
     private final boolean drained;
     private final Scan<Cid, Pin> pins;
     private long allocated;
     private long underReplicated;
-    private boolean done;
 
     Reallocation(Evacuations context, PeerId peer, boolean gone, boolean drained) {
-        this.context = context;
-        this.peer = peer;
+        super(context, peer);
         this.gone = gone;
         this.drained = drained;
-        parts = context.parts;
         pins = parts.scans.pinsByCid(group -> group.isEverywhere() ? !drained : group.isHeldBy(peer));
     }
 
@@ -117,7 +110,8 @@ final class Reallocation implements PeerEvacuation.Job {
         long bytes = parts.size(pin.cid());
         targets.stream()
                 .filter(target -> !others.contains(target))
-                .forEach(target -> parts.space.reserve(pin, target, parts.space.bytes(pin, target, bytes)));
+                .forEach(target ->
+                        parts.costs().reserve(pin, target, parts.costs().bytes(pin, target, bytes)));
         CompletionStage<Boolean> written = gone
                 ? parts.mover.get().replace(pin, targets)
                 : parts.mover.get().move(pin, targets, 0, survey).thenApply(Optional::isPresent);
@@ -141,15 +135,7 @@ final class Reallocation implements PeerEvacuation.Job {
     }
 
     @Override
-    public boolean isDone() {
-        return done;
-    }
-
-    @Override
     public PeerRemoval.Progress progress() {
         return new PeerRemoval.Progress(allocated, 0, underReplicated, false);
     }
-
-    @Override
-    public void close() {}
 }

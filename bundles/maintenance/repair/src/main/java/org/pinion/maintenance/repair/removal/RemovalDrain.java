@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +29,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.repair.PeerState;
 import org.pinion.maintenance.repair.common.RepairParts;
+import org.pinion.maintenance.repair.control.DrainWatch;
 import org.pinion.maintenance.repair.drain.DrainAudit;
 import org.pinion.maintenance.repair.drain.DrainReport;
 import org.pinion.maintenance.repair.drain.TrashPass;
@@ -42,7 +42,6 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.placement.CopyState;
 import org.pinion.spi.placement.CopySurvey;
-import org.pinion.spi.placement.PeerEvacuation;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.toolkit.job.internal.GroupScan;
 import org.pinion.toolkit.text.ReportTexts;
@@ -53,16 +52,10 @@ import org.slf4j.LoggerFactory;
  * The drain of {@code peers rm}. It checks that the pins can move at all, marks the peer as draining, waits for the controller,
  * and confirms the result against this peer's own pin set. Blocks; not thread-safe.
  */
-final class RemovalDrain implements PeerEvacuation.Job {
+final class RemovalDrain extends RemovalPass {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.maintenance.repair");
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** Long enough for another peer to take over from a controller that has died. */
-    private static final Duration MAX_SILENCE = Duration.ofMinutes(2);
-
-    private final RepairParts parts;
-    private final Evacuations context;
-    private final PeerId peer;
     private final Runnable catchUp;
     private final AtomicLong arrivals = new AtomicLong();
     private final Consumer<Pin> listener;
@@ -72,8 +65,6 @@ final class RemovalDrain implements PeerEvacuation.Job {
     private @Nullable DrainAudit audit;
     private boolean ownsState;
     private boolean local;
-    private boolean done;
-    private long heardNanos;
     private long total;
     private long remaining;
     private long underReplicated;
@@ -82,10 +73,8 @@ final class RemovalDrain implements PeerEvacuation.Job {
     private String example = "";
 
     RemovalDrain(Evacuations context, PeerId peer, Runnable catchUp) {
-        this.context = context;
-        this.peer = peer;
+        super(context, peer);
         this.catchUp = catchUp;
-        parts = context.parts;
         pins = parts.scans.pins(group -> group.key().holders().contains(peer));
         listener = pin -> arrivals.addAndGet(pin.allocations().contains(peer) ? 1 : 0);
     }
@@ -145,19 +134,21 @@ final class RemovalDrain implements PeerEvacuation.Job {
             }
             context.controller.refresh();
         }
-        heardNanos = parts.executors.nanoTime();
-        step = this::await;
+        beginWait();
     }
 
-    private Duration await() {
-        Departure expected = Objects.requireNonNull(state);
+    private void beginWait() {
+        DrainWatch watch = new DrainWatch(context.documents, peer, peer + " was not removed");
+        step = () -> await(watch);
+    }
+
+    private Duration await(DrainWatch watch) {
         Departure current = context.states.of(peer);
-        if (current == null) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, peer + " was not removed: its drain was cancelled");
+        if (current != null) {
+            ownsState &= current.equals(state);
+            state = current;
         }
-        state = current;
-        ownsState &= current.equals(expected);
-        PeerState row = report(current);
+        PeerState row = watch.poll().orElse(null);
         if (row == null) {
             return POLL;
         }
@@ -186,23 +177,6 @@ final class RemovalDrain implements PeerEvacuation.Job {
         return POLL;
     }
 
-    private @Nullable PeerState report(Departure current) {
-        String silence = "the controlling peer does not know of the drain; check that it trusts this peer";
-        try {
-            Optional<PeerState> row = context.documents.drainOf(peer, current);
-            if (row.isPresent()) {
-                heardNanos = parts.executors.nanoTime();
-                return row.get();
-            }
-        } catch (ClusterException e) {
-            silence = e.getMessage();
-        }
-        if (parts.executors.nanoTime() - heardNanos > MAX_SILENCE.toNanos()) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, peer + " was not removed: " + silence);
-        }
-        return null;
-    }
-
     /** This peer may have acknowledged pins that have not reached the controller. */
     private void beginConfirmation() {
         long before = arrivals.get();
@@ -223,7 +197,7 @@ final class RemovalDrain implements PeerEvacuation.Job {
                 finish();
                 return Duration.ZERO;
             }
-            step = this::await;
+            beginWait();
             return POLL;
         };
     }
@@ -261,11 +235,6 @@ final class RemovalDrain implements PeerEvacuation.Job {
                         + " would have fewer complete copies than replication_factor_min on the other members, for example "
                         + example
                         + ", because " + reason + "; --force removes the peer regardless, which can lose content");
-    }
-
-    @Override
-    public boolean isDone() {
-        return done;
     }
 
     @Override

@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.maintenance.rebalance;
+package org.pinion.maintenance.rebalance.run;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,67 +20,22 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.rebalance.RebalancePlan;
-import org.pinion.json.model.rebalance.RebalanceStatus;
 import org.pinion.json.model.rebalance.RebalanceStatus.RebalancePeer;
 import org.pinion.maintenance.rebalance.plan.MovePlan;
-import org.pinion.maintenance.rebalance.run.PlanAssessment;
-import org.pinion.maintenance.rebalance.run.Rebalance;
-import org.pinion.maintenance.rebalance.run.Rebalance.State;
-import org.pinion.maintenance.rebalance.run.RebalanceParts;
-import org.pinion.maintenance.rebalance.run.RebalanceService;
 import org.pinion.spi.placement.Move;
 import org.pinion.toolkit.text.ReportTexts;
 
-/** The JSON of a plan and of the status, with the text that the commands print. */
-final class RebalanceDocuments {
+/** The JSON of a plan, with the text that the command prints. */
+final class PlanDocument {
     private static final int MAX_NOTES = 50;
 
     private final RebalanceParts parts;
 
-    RebalanceDocuments(RebalanceParts parts) {
+    PlanDocument(RebalanceParts parts) {
         this.parts = parts;
     }
 
-    RebalanceStatus status(Rebalance status) {
-        Rebalance.Report report = status.report();
-        return new RebalanceStatus(
-                report.state(),
-                report.reason(),
-                report.id(),
-                report.started(),
-                report.automatic(),
-                report.moves(),
-                report.bytes(),
-                report.plannedMoves(),
-                report.plannedBytes(),
-                report.failedMoves(),
-                parts.controllingPeer().map(this::peer).orElse(null),
-                text(status));
-    }
-
-    static String text(Rebalance status) {
-        if (status.state() == State.IDLE) {
-            return "No rebalance has been requested.";
-        }
-        Rebalance.Progress progress = status.progress();
-        StringBuilder text = new StringBuilder(status.automatic() ? "Automatic rebalance " : "Rebalance ");
-        text.append(status.state().text());
-        if (status.state() == State.DONE || progress.plannedMoves() <= progress.moves()) {
-            if (progress.moves() > 0 || !status.state().isActive()) {
-                text.append(": " + moves(progress.moves()) + ", " + ReportTexts.size(progress.bytes()));
-            }
-        } else {
-            text.append(": " + progress.moves() + " of " + moves(progress.plannedMoves()) + ", "
-                    + ReportTexts.size(progress.bytes()) + " of " + ReportTexts.size(progress.plannedBytes()));
-        }
-        text.append(progress.failedMoves() > 0 ? ", " + progress.failedMoves() + " given up" : "");
-        return text.append(status.reason().isEmpty() ? "" : " (" + status.reason() + ")")
-                .toString();
-    }
-
-    RebalancePlan plan(RebalanceService.Preview preview, int listed) {
-        MovePlan plan = preview.plan();
-        PlanAssessment assessment = preview.assessment();
+    RebalancePlan of(MovePlan plan, PlanAssessment assessment, int listed) {
         List<Move> largest = plan.work().largest().stream().limit(listed).toList();
         List<MovePlan.PeerFill> peers = plan.peers().stream()
                 .sorted(Comparator.comparing(fill -> parts.name(fill.peer().id())))
@@ -93,7 +48,7 @@ final class RebalanceDocuments {
         lines.add(
                 plan.work().moves() == 0
                         ? "Nothing to move: " + assessment.summary() + "."
-                        : moves(plan.work().moves()) + ", "
+                        : ReportTexts.count(plan.work().moves(), "move") + ", "
                                 + ReportTexts.size(plan.work().bytes()) + ". Afterwards " + assessment.summary() + ".");
         notes.forEach(note -> lines.add("Note: " + note + "."));
 
@@ -153,10 +108,6 @@ final class RebalanceDocuments {
         List<String> lines = new ArrayList<>(ReportTexts.table(titles, body));
         lines.add("");
         return lines;
-    }
-
-    private static String moves(long count) {
-        return ReportTexts.count(count, "move");
     }
 
     private static String filled(long bytes, long capacity) {
