@@ -51,6 +51,10 @@
     </dependency>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.libp2p.host</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

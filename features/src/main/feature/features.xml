@@ -469,7 +469,7 @@
     <details>Also uses, if installed: pinion-access-audit</details>
     <feature>pinion-bouncycastle-pkix</feature>
     <feature>pinion-cluster</feature>
-    <feature>pinion-jackson</feature>
+    <feature>pinion-json</feature>
     <feature>pinion-jetty-server</feature>
     <feature>pinion-bucket4j</feature>
     <bundle start-level="80">mvn:org.pinion/org.pinion.api.server/${project.version}</bundle>

@@ -13,18 +13,16 @@
  */
 package org.pinion.api.common;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.pinion.json.PlainJson;
 
 /**
  * Media types by file extension, from mime-db, which combines the tables of IANA, Apache httpd and nginx. The host's own
@@ -64,7 +62,7 @@ public final class MediaTypes {
         return type != null && type.startsWith("text/") && !type.equals(HTML) ? type + "; charset=utf-8" : type;
     }
 
-    private record Entry(String type, String source, List<String> extensions) {
+    private record Entry(String type, String source) {
         /** Decides between types that claim one extension; {@code video/mp4} plays, {@code application/mp4} downloads. */
         int rank() {
             int kind = type.startsWith("video/") ? 2 : type.startsWith("application/") ? 0 : 1;
@@ -79,15 +77,15 @@ public final class MediaTypes {
             if (in == null) {
                 throw new IllegalStateException("the bundle lacks " + TABLE);
             }
-            try (JsonParser parser = new JsonFactory().createParser(in)) {
-                parser.nextToken();
-                while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                    Entry entry = entry(parser);
-                    for (String extension : entry.extensions()) {
-                        best.merge(extension, entry, (old, other) -> other.rank() > old.rank() ? other : old);
+            PlainJson.readObject(in.readAllBytes()).forEach((type, value) -> {
+                if (value instanceof Map<?, ?> fields && fields.get("extensions") instanceof List<?> extensions) {
+                    Entry entry = new Entry(type, Objects.toString(fields.get("source"), ""));
+                    for (Object extension : extensions) {
+                        best.merge(
+                                extension.toString(), entry, (old, other) -> other.rank() > old.rank() ? other : old);
                     }
                 }
-            }
+            });
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + TABLE, e);
         }
@@ -95,26 +93,5 @@ public final class MediaTypes {
         best.forEach((extension, entry) -> types.put(extension, entry.type()));
         types.putAll(PREFERRED);
         return Map.copyOf(types);
-    }
-
-    private static Entry entry(JsonParser parser) throws IOException {
-        String type = parser.currentName();
-        String source = "";
-        List<String> extensions = new ArrayList<>();
-        parser.nextToken();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String field = parser.currentName();
-            parser.nextToken();
-            if (field.equals("source")) {
-                source = parser.getText();
-            } else if (field.equals("extensions")) {
-                while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                    extensions.add(parser.getText());
-                }
-            } else {
-                parser.skipChildren();
-            }
-        }
-        return new Entry(type, source, extensions);
     }
 }

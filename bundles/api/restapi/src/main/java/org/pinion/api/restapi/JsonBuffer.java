@@ -129,10 +129,6 @@ final class JsonBuffer {
         return raw(Long.toString(value));
     }
 
-    JsonBuffer bool(boolean value) {
-        return raw(value ? "true" : "false");
-    }
-
     /** Any text, escaped. */
     JsonBuffer string(String text) {
         return value(json -> json.writeString(GoJson.wellFormed(text)));

@@ -13,12 +13,15 @@
  */
 package org.pinion.api.restapi;
 
+import static org.pinion.json.PlainJson.object;
+
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
@@ -54,16 +57,17 @@ final class OpenApi {
                 .jsonOf((registry, call) -> new OpenApi().document(registry.endpoints())));
     }
 
-    private Map<String, Object> document(List<Endpoint> endpoints) {
-        Map<String, Object> error = object("description", "The request failed", "content", json(Schemas.ERROR));
-        Map<String, Map<String, Object>> paths = new TreeMap<>();
+    private Map<String, @Nullable Object> document(List<Endpoint> endpoints) {
+        Map<String, @Nullable Object> error =
+                object("description", "The request failed", "content", json(Schemas.ERROR));
+        Map<String, Map<String, @Nullable Object>> paths = new TreeMap<>();
         // Backwards, so that a built-in schema keeps its name if a contributed one has the same.
         for (int i = endpoints.size() - 1; i >= 0; i--) {
             Endpoint endpoint = endpoints.get(i);
             paths.computeIfAbsent(endpoint.path().replace("...}", "}"), path -> new TreeMap<>())
                     .put(endpoint.method().toLowerCase(Locale.ROOT), operation(endpoint, endpoints));
         }
-        Map<String, Object> schemes = object(
+        Map<String, @Nullable Object> schemes = object(
                 "basic", object("type", "http", "scheme", "basic"),
                 "bearer", object("type", "http", "scheme", "bearer"));
         return object(
@@ -75,8 +79,8 @@ final class OpenApi {
                         object("schemas", components, "responses", Map.of("Error", error), "securitySchemes", schemes));
     }
 
-    private Map<String, Object> operation(Endpoint endpoint, List<Endpoint> all) {
-        Map<String, Object> operation = object(
+    private Map<String, @Nullable Object> operation(Endpoint endpoint, List<Endpoint> all) {
+        Map<String, @Nullable Object> operation = object(
                 "operationId", operationId(endpoint, all),
                 "summary", endpoint.summary(),
                 "tags", List.of(endpoint.tag()),
@@ -107,8 +111,8 @@ final class OpenApi {
                 : endpoint.name();
     }
 
-    private Map<String, Object> parameter(Parameter parameter) {
-        Map<String, Object> json = object(
+    private Map<String, @Nullable Object> parameter(Parameter parameter) {
+        Map<String, @Nullable Object> json = object(
                 "name", parameter.name(),
                 "in", parameter.location(),
                 "description", parameter.description(),
@@ -121,18 +125,18 @@ final class OpenApi {
     }
 
     /** The server ignores the media type of uploaded lines, and generators can send this one. */
-    private Map<String, Object> requestContent(Payload request) {
+    private Map<String, @Nullable Object> requestContent(Payload request) {
         return request.isLines()
                 ? content("application/octet-stream", lines(ApiSchema.BINARY, request))
                 : content(request.mediaType(), request.schema());
     }
 
-    private Map<String, Object> responses(Payload response) {
-        Map<String, Object> responses = new LinkedHashMap<>();
+    private Map<String, @Nullable Object> responses(Payload response) {
+        Map<String, @Nullable Object> responses = new LinkedHashMap<>();
         if (response.isLines()) {
             // Generators that do not know NDJSON take the text; as JSON, they would fail at the second line.
             ApiSchema text = lines(ApiSchema.STRING, response);
-            Map<String, Object> content = content(Payload.LINES, text);
+            Map<String, @Nullable Object> content = content(Payload.LINES, text);
             content.putAll(content("text/plain", text));
             responses.put("200", object("description", LINES_DESCRIPTION, "content", content));
         } else if (!response.isNone()) {
@@ -153,11 +157,11 @@ final class OpenApi {
                 .with("contentSchema", ApiSchema.arrayOf(payload.schema()));
     }
 
-    private Map<String, Object> json(ApiSchema schema) {
+    private Map<String, @Nullable Object> json(ApiSchema schema) {
         return content(Payload.JSON, schema);
     }
 
-    private Map<String, Object> content(String mediaType, ApiSchema schema) {
+    private Map<String, @Nullable Object> content(String mediaType, ApiSchema schema) {
         return object(mediaType, Map.of("schema", resolve(schema)));
     }
 
@@ -179,14 +183,5 @@ final class OpenApi {
             return resolved;
         }
         return value instanceof List<?> list ? list.stream().map(this::resolve).toList() : value;
-    }
-
-    /** A mutable JSON object from alternating keys and values, in their order. */
-    private static Map<String, Object> object(Object... keysAndValues) {
-        Map<String, Object> object = new LinkedHashMap<>();
-        for (int i = 0; i < keysAndValues.length; i += 2) {
-            object.put((String) keysAndValues[i], keysAndValues[i + 1]);
-        }
-        return object;
     }
 }

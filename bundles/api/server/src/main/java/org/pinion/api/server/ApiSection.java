@@ -13,15 +13,14 @@
  */
 package org.pinion.api.server;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -32,6 +31,7 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.GoDuration;
@@ -46,7 +46,6 @@ import org.pinion.spi.http.HttpSettings;
  */
 record ApiSection(String name, Map<String, ?> values, Path folder) {
     private static final int MIN_HEADER_BYTES = 4096;
-    private static final JsonFactory JSON = new JsonFactory();
     /** Defaults for the keys that a third-party API omits; they are those of the REST API. */
     private static final Properties DEFAULTS = load("listener.properties");
 
@@ -193,32 +192,17 @@ record ApiSection(String name, Map<String, ?> values, Path folder) {
     /** Parses a JSON object whose values are strings or lists of strings. */
     private Map<String, List<String>> objects(String json, String key, boolean lists) {
         Map<String, List<String>> all = new LinkedHashMap<>();
-        try (JsonParser parser = JSON.createParser(json)) {
-            require(parser.nextToken() == JsonToken.START_OBJECT, key);
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String field = parser.currentName();
-                List<String> texts = new ArrayList<>();
-                JsonToken token = parser.nextToken();
-                if (lists && token == JsonToken.START_ARRAY) {
-                    while (parser.nextToken() == JsonToken.VALUE_STRING) {
-                        texts.add(parser.getText());
-                    }
-                    require(parser.currentToken() == JsonToken.END_ARRAY, key);
-                } else {
-                    require(!lists && token == JsonToken.VALUE_STRING, key);
-                    texts.add(parser.getText());
+        try {
+            PlainJson.readObject(json.getBytes(StandardCharsets.UTF_8)).forEach((field, value) -> {
+                List<?> items = value instanceof List<?> list ? list : Arrays.asList(value);
+                if (value instanceof List != lists || !items.stream().allMatch(String.class::isInstance)) {
+                    throw new IllegalArgumentException(field);
                 }
-                all.put(field, texts);
-            }
+                all.put(field, items.stream().map(String.class::cast).toList());
+            });
             return all;
-        } catch (IOException e) {
+        } catch (IllegalArgumentException e) {
             // the value may be a secret, so the message omits it
-            throw bad(name + "." + key + " is not a JSON object of the right form");
-        }
-    }
-
-    private void require(boolean right, String key) {
-        if (!right) {
             throw bad(name + "." + key + " is not a JSON object of the right form");
         }
     }

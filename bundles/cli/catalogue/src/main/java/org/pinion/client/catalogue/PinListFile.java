@@ -13,28 +13,30 @@
  */
 package org.pinion.client.catalogue;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
 import org.pinion.client.ListCalls;
 import org.pinion.client.ListResult;
 import org.pinion.client.TerminalText;
 import org.pinion.client.command.Option;
 import org.pinion.common.InputFiles;
+import org.pinion.json.PlainJson;
+import org.pinion.json.RecordWriter;
+import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.flow.Cursor;
@@ -49,7 +51,6 @@ final class PinListFile {
     private final boolean pinning;
     private final boolean dryRun;
     private final PrintStream messages;
-    private final JsonFactory json = new JsonFactory();
     private long failures;
     private int progressWidth;
 
@@ -259,54 +260,31 @@ final class PinListFile {
     }
 
     /** One line for each result, with the keys of the REST API. */
-    private String json(ListResult result) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = json.createGenerator(text)) {
-            out.writeStartObject();
-            if (result instanceof ListResult.Success success) {
-                out.writeNumberField("line", success.line());
-                out.writeStringField("cid", success.pin().cid().toString());
-                out.writeStringField("change", success.change());
-                out.writeStringField("name", success.pin().options().name());
-            } else if (result instanceof ListResult.Failure failure) {
-                out.writeNumberField("line", failure.line());
-                if (failure.cid() != null) {
-                    out.writeStringField("cid", failure.cid().toString());
-                }
-                out.writeObjectFieldStart("error");
-                out.writeNumberField("code", failure.error().code());
-                out.writeStringField("message", failure.error().getMessage());
-                out.writeEndObject();
-            } else if (result instanceof ListResult.Summary summary) {
-                out.writeObjectFieldStart("summary");
-                out.writeNumberField("added", summary.added());
-                out.writeNumberField("changed", summary.changed());
-                out.writeNumberField("unchanged", summary.unchanged());
-                out.writeNumberField("removed", summary.removed());
-                out.writeNumberField("skipped", summary.skipped());
-                out.writeNumberField("failed", summary.failed());
-                out.writeNumberField("left_out", summary.details().leftOut());
-                out.writeBooleanField("incomplete", summary.details().incomplete());
-                out.writeNumberField("path_pins", summary.details().pathPins());
-                writeCounts(out, "skip_reasons", summary.details().skipReasons());
-                writeCounts(out, "fields", summary.details().fields());
-                out.writeFieldName("notes");
-                out.writeArray(
-                        summary.notes().toArray(String[]::new),
-                        0,
-                        summary.notes().size());
-                out.writeEndObject();
-            }
-            out.writeEndObject();
+    private static String json(ListResult result) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        if (result instanceof ListResult.Success success) {
+            Pin pin = success.pin();
+            fields = PlainJson.object(
+                    "line",
+                    success.line(),
+                    "cid",
+                    pin.cid(),
+                    "change",
+                    success.change(),
+                    "name",
+                    pin.options().name());
+        } else if (result instanceof ListResult.Failure failure) {
+            Object error = PlainJson.object(
+                    "code", failure.error().code(), "message", failure.error().getMessage());
+            fields = PlainJson.object("line", failure.line(), "cid", failure.cid(), "error", error);
+            fields.remove("cid", null);
+        } else if (result instanceof ListResult.Summary summary) {
+            Map<String, @Nullable Object> counts = RecordWriter.fields(summary);
+            counts.keySet().removeAll(List.of("done", "details", "notes"));
+            counts.putAll(RecordWriter.fields(summary.details()));
+            counts.put("notes", summary.notes());
+            fields.put("summary", counts);
         }
-        return text + "\n";
-    }
-
-    private static void writeCounts(JsonGenerator out, String name, Map<String, Long> counts) throws IOException {
-        out.writeObjectFieldStart(name);
-        for (Map.Entry<String, Long> count : counts.entrySet()) {
-            out.writeNumberField(count.getKey(), count.getValue());
-        }
-        out.writeEndObject();
+        return PlainJson.text(fields, "") + "\n";
     }
 }

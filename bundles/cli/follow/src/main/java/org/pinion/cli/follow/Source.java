@@ -13,17 +13,14 @@
  */
 package org.pinion.cli.follow;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.Surroundings;
 import org.pinion.ipld.dag.path.IpfsPath;
+import org.pinion.json.PlainJson;
 
 /** Where a cluster publishes the configuration of its followers. */
 final class Source {
@@ -33,21 +30,12 @@ final class Source {
 
     /** What service.json names; empty if it is a whole configuration, or cannot be read: whoever uses it says why. */
     static String of(Path folder) {
-        try (Reader file = Files.newBufferedReader(folder.resolve("service.json"));
-                JsonParser parser = new JsonFactory().createParser(file)) {
-            parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                parser.nextToken();
-                if (name.equals("source")) {
-                    return String.valueOf(parser.getValueAsString(""));
-                }
-                parser.skipChildren();
-            }
-        } catch (IOException unreadable) {
+        try {
+            byte[] file = Files.readAllBytes(folder.resolve("service.json"));
+            return PlainJson.readObject(file).get("source") instanceof String source ? source : "";
+        } catch (IOException | IllegalArgumentException unreadable) {
             return "";
         }
-        return "";
     }
 
     /**

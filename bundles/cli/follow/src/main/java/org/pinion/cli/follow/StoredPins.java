@@ -13,18 +13,17 @@
  */
 package org.pinion.cli.follow;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.json.PlainJson;
 
 /** The pins that a peer knows of which does not run. Takes them as lines of JSON; for any number of pins. */
 final class StoredPins extends OutputStream {
     private final Each each;
-    private final JsonFactory json = new JsonFactory();
     private final ByteArrayOutputStream line = new ByteArrayOutputStream(1 << 10);
 
     private StoredPins(Each each) {
@@ -68,20 +67,7 @@ final class StoredPins extends OutputStream {
     }
 
     private void row() throws IOException {
-        String cid = "";
-        String name = "";
-        try (JsonParser parser = json.createParser(line.toByteArray())) {
-            parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String field = parser.currentName();
-                parser.nextToken();
-                switch (field) {
-                    case "cid" -> cid = parser.getText();
-                    case "name" -> name = parser.getText();
-                    default -> parser.skipChildren();
-                }
-            }
-        }
-        each.accept(cid, name);
+        Map<String, @Nullable Object> pin = PlainJson.readObject(line.toByteArray());
+        each.accept(String.valueOf(pin.get("cid")), String.valueOf(pin.get("name")));
     }
 }

@@ -16,9 +16,7 @@ package org.pinion.api.server.auth;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -26,11 +24,11 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import org.pinion.json.PlainJson;
 
 /**
  * A JSON Web Token signed with the JDK's HMAC. Token libraries reject keys shorter than the digest, but here the key is
@@ -50,9 +48,9 @@ final class JsonWebToken {
     private final String algorithm;
     private final String signed;
     private final byte[] signature;
-    private final Map<String, Object> claims;
+    private final Map<?, ?> claims;
 
-    private JsonWebToken(String algorithm, String signed, byte[] signature, Map<String, Object> claims) {
+    private JsonWebToken(String algorithm, String signed, byte[] signature, Map<?, ?> claims) {
         this.algorithm = algorithm;
         this.signed = signed;
         this.signature = signature;
@@ -72,7 +70,7 @@ final class JsonWebToken {
         if (parts.length != 3) {
             throw new IllegalArgumentException("it does not have three parts");
         }
-        Map<String, Object> header = object(parts[0]);
+        Map<?, ?> header = object(parts[0]);
         String algorithm = ALGORITHMS.get(String.valueOf(header.get("alg")));
         if (algorithm == null || header.containsKey("crit")) {
             throw new IllegalArgumentException("its signature is none of HS256, HS384, HS512");
@@ -110,19 +108,17 @@ final class JsonWebToken {
 
     private @Nullable BigDecimal time(String claim) {
         Object value = claims.get(claim);
-        if (value != null && !(value instanceof BigDecimal)) {
+        if (claims.containsKey(claim) && !(value instanceof Number)) {
             throw new IllegalArgumentException("its claim " + claim + " is not a number");
         }
-        return (BigDecimal) value;
+        return value == null ? null : new BigDecimal(value.toString());
     }
 
     /** Creates a token in the reference's format. */
     static String sign(String user, @Nullable Instant end, byte[] key) {
-        String name = new String(JsonStringEncoder.getInstance().quoteAsString(user));
-        String expiry = end == null ? "" : "\"exp\":" + end.getEpochSecond() + ",";
-        String claims = "{" + expiry + "\"iss\":\"" + name + "\"}";
-        String signed =
-                encode(HEADER.getBytes(StandardCharsets.UTF_8)) + "." + encode(claims.getBytes(StandardCharsets.UTF_8));
+        Object claims = end == null ? Map.of("iss", user) : PlainJson.object("exp", end.getEpochSecond(), "iss", user);
+        String signed = encode(HEADER.getBytes(StandardCharsets.UTF_8)) + "."
+                + encode(PlainJson.text(claims, "").getBytes(StandardCharsets.UTF_8));
         return signed + "." + encode(hmac("HmacSHA256", signed, key));
     }
 
@@ -151,24 +147,10 @@ final class JsonWebToken {
         }
     }
 
-    /** Reads the strings and numbers of a JSON object; any other value is recorded as false. */
-    private static Map<String, Object> object(String part) {
-        Map<String, Object> object = new HashMap<>();
+    private static Map<?, ?> object(String part) {
         try (JsonParser parser = JSON.createParser(decode(part))) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
+            if (parser.nextToken() == null || !(PlainJson.readExact(parser) instanceof Map<?, ?> object)) {
                 throw new IllegalArgumentException("a part is not a JSON object");
-            }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String name = parser.currentName();
-                JsonToken value = parser.nextToken();
-                if (value == JsonToken.VALUE_STRING) {
-                    object.put(name, parser.getText());
-                } else if (value.isNumeric()) {
-                    object.put(name, parser.getDecimalValue());
-                } else {
-                    object.put(name, Boolean.FALSE);
-                    parser.skipChildren();
-                }
             }
             if (parser.nextToken() != null) {
                 throw new IllegalArgumentException("a part holds more than a JSON object");
