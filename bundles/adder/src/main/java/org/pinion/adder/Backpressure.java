@@ -20,7 +20,7 @@ import org.pinion.spi.ErrorCode;
 
 /** Tells a stream that was refused at a limit from one that failed. */
 final class Backpressure {
-    /** How a full worker pool ends its refusal. RPC errors have no codes, and peers of release 0.2.0 send this text too. */
+    /** How a full worker pool ends its refusal. RPC errors have no codes. */
     private static final String POOL_FULL = "; no more fit";
 
     private static final int MAX_CAUSES = 16;

@@ -60,7 +60,7 @@ record ObjectRemains(BucketReader reader, ObjectVersion object, Instant ended) {
         List<Cid> parts = endedIn(space).map(ObjectVersion::cid).take(MAX_ROWS);
         boolean mayHaveEnds =
                 object.object().modified().plus(Claims.MIN_RETENTION).isAfter(now);
-        return (parts.isEmpty() && mayHaveEnds ? partsOfEarlierRelease() : parts)
+        return (parts.isEmpty() && mayHaveEnds ? partsWithoutUpload() : parts)
                 .stream().distinct().filter(part -> !part.equals(object.cid())).toList();
     }
 
@@ -72,10 +72,10 @@ record ObjectRemains(BucketReader reader, ObjectVersion object, Instant ended) {
     }
 
     /**
-     * In 0.3.0 the end of a part does not name its upload, so this finds all that began in the bucket during the upload and were no objects. The
+     * An end without a reason names no upload, so this finds all that began in the bucket during the upload and were no objects. The
      * parts of another upload are among them, which no restore needs.
      */
-    private List<Cid> partsOfEarlierRelease() {
+    private List<Cid> partsWithoutUpload() {
         String bucket = "/" + BucketRow.idOf(object.bucket()) + "-";
         String first = VersionWriter.idPrefix(
                 VersionWriter.timeOf(object.object().upload()).minus(CLOCK_TOLERANCE));

@@ -67,7 +67,7 @@ record ObjectVersion(
         return cid() + "/" + BucketRow.idOf(bucket) + "-" + id;
     }
 
-    /** The key of a second end, by which an ended part or snapshot is found from its space. It has the form of an owner's key for 0.3.0. */
+    /** The key of a second end, by which an ended part or snapshot is found from its space. It has the form of an owner's key. */
     String indexKey() {
         return indexPrefix(space) + id;
     }

@@ -24,7 +24,7 @@ import org.pinion.toolkit.claim.ClaimEnd;
  * Shows that an owner has ended.
  *
  * @param entry the version that has ended; null if it was never written, and in the end of a part's or a snapshot's owner
- * @param reason the name of a {@link ClaimEnd.Reason}, {@link #HANDED_OVER} or {@link #RETAGGED}; null if 0.3.0 has written the row
+ * @param reason the name of a {@link ClaimEnd.Reason}, {@link #HANDED_OVER} or {@link #RETAGGED}; null if the reason is unknown
  */
 record OwnerEndRow(
         Instant ended,

@@ -130,7 +130,7 @@ record SettingRow(
         return key.split("/", 2)[0];
     }
 
-    /** Whether it counts for a bucket. A peer of 0.3.0 deletes a bucket without its settings. */
+    /** Whether it counts for a bucket. A concurrent writer can leave a setting of a deleted bucket. */
     boolean appliesTo(BucketRow row) {
         return !row.deleted()
                 && bucket.equals(row.key())

@@ -145,7 +145,7 @@ final class SweepTasks {
         }
     }
 
-    /** Removes the settings that a peer of 0.3.0 or a concurrent writer has left of deleted buckets, which an import could bring back. */
+    /** Removes the settings that a concurrent writer has left of deleted buckets, which an import could bring back. */
     void removeSettings(List<String> bucketIds) {
         BucketReader reader = tables.barrier();
         commits.inCommits(

@@ -305,7 +305,7 @@ record VersionCommits(BucketTables tables, Executors executors) {
                     .orElse(end);
             addOwnerEnd(commit, entry.ownerKey(), first);
         } else if (entry.hasPin()) {
-            // 0.3.0 would restore any version that it finds in the end of an owner as an object.
+            // Only an object has its version in the end of its owner. A part or a snapshot is found by its space.
             addOwnerEnd(commit, entry.ownerKey(), end.withEntry(null));
             if (!end.isContinued()) {
                 commit.put(tables.ends(), entry.indexKey(), end);

@@ -85,7 +85,7 @@ final class TrashCharges {
         store = parts.of(Datastore.class);
     }
 
-    /** Whether the claims that ended under a release without these rows count too, or will after the running scan. */
+    /** Whether all ended claims of a kind count, or will after the running scan. */
     static boolean isCounted(Datastore disk, String kind) {
         return COUNTED.contains(disk, kind);
     }

@@ -254,7 +254,7 @@ class JoinTest {
                 .containsExactlyInAnyOrder(listed, self, first.toString());
         assertThat(values("third", "consensus.crdt").texts("trusted_peers"))
                 .containsExactlyInAnyOrder(listed, self, second.toString());
-        assertThat(TrustRecord.readAll(inviter.records.scan(TrustRecord.TABLE, "")))
+        assertThat(TrustRecord.readInForce(table -> inviter.records.scan(table, "")))
                 .isEqualTo(Map.of(first, false, second, true, third, true));
         assertThatThrownBy(() -> join("first", invitation, options("", true, Map.of())))
                 .hasMessageContaining("withdrawn its trust");
@@ -262,7 +262,7 @@ class JoinTest {
 
         assertThatThrownBy(() -> inviter.invitations.trust("first")).hasMessageContaining("is not a peer ID");
         inviter.invitations.trust(first.toString());
-        assertThat(TrustRecord.readAll(inviter.records.scan(TrustRecord.TABLE, "")))
+        assertThat(TrustRecord.readInForce(table -> inviter.records.scan(table, "")))
                 .containsEntry(first, true);
     }
 

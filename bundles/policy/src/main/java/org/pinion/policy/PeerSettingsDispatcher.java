@@ -164,7 +164,7 @@ final class PeerSettingsDispatcher {
             case UNSUPPORTED ->
                 Response.failure(
                         "unsupported",
-                        "it runs IPFS Cluster, an earlier release, or no bundle org.pinion.policy; "
+                        "it runs IPFS Cluster, or no bundle org.pinion.policy; "
                                 + (reads ? "read its service.json" : "edit its service.json, and restart it"));
             case UNREACHABLE, FAILED ->
                 Response.failure(

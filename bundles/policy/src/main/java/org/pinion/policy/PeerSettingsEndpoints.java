@@ -34,7 +34,7 @@ import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.toolkit.internal.MemberState;
 
-/** The routes of {@code config get}, {@code set} and {@code unset} for single peers. They have their own path, because an earlier release would ignore a parameter and change all peers. */
+/** The routes of {@code config get}, {@code set} and {@code unset} for single peers. They have their own path, so that a mistyped parameter cannot change all peers. */
 record PeerSettingsEndpoints(PeerSettingsDispatcher dispatcher) {
     private static final String PATH = "/config/peers";
     private static final String TAG = "maintenance";

@@ -101,7 +101,7 @@ final class PolicyConfirmation {
             String obstacle = switch (outcome.kind()) {
                 case ANSWERED -> outcome.orThrow().obstacle();
                 case UNSUPPORTED ->
-                    "it keeps its own settings, because it runs IPFS Cluster, an earlier release, or no bundle org.pinion.policy";
+                    "it keeps its own settings, because it runs IPFS Cluster, or no bundle org.pinion.policy";
                 case UNREACHABLE, FAILED -> "it has not confirmed the change: " + outcome.error();
             };
             if (!obstacle.isEmpty()) {

@@ -42,7 +42,7 @@ record PolicyRow(String section, Map<String, String> values, Map<String, String>
     /** {@link #PUBLIC} as it is stored. Encoding it here would load the JSON mapper at every start. */
     static final String PUBLIC_JSON = "{\"section\":\"cluster\",\"values\":{\"private\":\"false\"},\"sealed\":{}}";
 
-    /** It uses the reserve, because a shorter retention frees space. Members of release 0.2.0 would follow a restored {@link #PUBLIC}. */
+    /** It uses the reserve, because a shorter retention frees space. A restore leaves {@link #PUBLIC} out, because it must not publish content. */
     static final Table<PolicyRow> TABLE = Table.of(ClusterPolicy.TABLE, RowCodec.json(PolicyRow.class))
             .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
             .withPolicyForValue(PUBLIC_JSON, new TablePolicy(TablePolicy.Restore.SKIP, true))

@@ -174,7 +174,9 @@ public final class QueryClient implements PeerQueries {
         return switch (failure.kind()) {
             case SERVER ->
                 new ClusterException(
-                        ErrorCode.NOT_SUPPORTED, "that peer runs IPFS Cluster or a release without " + name, failure);
+                        ErrorCode.NOT_SUPPORTED,
+                        "that peer runs IPFS Cluster or no bundle that answers " + name,
+                        failure);
             case AUTHORIZATION ->
                 new ClusterException(ErrorCode.UNAVAILABLE, "that peer does not trust this one", failure);
             case CLIENT, METHOD -> new ClusterException(ErrorCode.UNAVAILABLE, failure.getMessage(), failure);

@@ -114,8 +114,7 @@ final class RecordImport {
 
     private static Stream<String> missingRules(
             ImportedRecords result, TablePolicies policies, List<RestoreRule> rules) {
-        return Stream.ofNullable(result.tables())
-                .flatMap(List::stream)
+        return result.tables().stream()
                 .map(ImportedRecords.ImportedTable::table)
                 .filter(table -> policies.isRestoredByItsBundle(table)
                         && rules.stream().noneMatch(rule -> rule.table().equals(table)))

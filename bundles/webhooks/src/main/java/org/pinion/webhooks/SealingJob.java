@@ -40,30 +40,25 @@ import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.query.PeerOutcome;
 import org.pinion.toolkit.query.Query;
 import org.pinion.webhooks.WebhookProtocol.KnownRows;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the rows of webhooks sealed, and hands copies to the members that do not get the sealing secrets. It also seals the
  * rows that are stored in the clear. It has a lane of its own, because it waits for other peers. Any thread.
  */
 final class SealingJob implements SealedValues {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.webhooks");
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int MAX_COPIES = 4 * Webhooks.MAX_TARGETS;
 
     private final WebhookServices services;
     private final BooleanSupplier sending;
+    private final WebhookSecretReplacement replacement;
     private final Job job;
     private final LastingProblem locked;
     private volatile List<Problem> problems = List.of();
 
     /** The IDs of the copies that had no row at the last step. A copy arrives before its row. */
     private Set<String> unusedCopies = Set.of();
-
-    /** The rows that had a void secret at the last step. The removal that has voided it renews them itself, and must not be raced. */
-    private List<WebhookRow> toRenew = List.of();
 
     /** The other members that send webhooks: those that answered, and those that did not. */
     private record Survey(Map<PeerId, KnownRows> rows, List<PeerId> unknown) {
@@ -82,6 +77,7 @@ final class SealingJob implements SealedValues {
     SealingJob(WebhookServices services, BooleanSupplier sending) {
         this.services = services;
         this.sending = sending;
+        replacement = new WebhookSecretReplacement(services, this::add);
         locked = new LastingProblem("webhook-secret-missing", PATIENCE, services.executors());
         job = Job.define("webhooks.sealing", JobScope.EVERY_PEER, services.parts(), services.executors())
                 .needs(
@@ -98,7 +94,7 @@ final class SealingJob implements SealedValues {
     }
 
     WebhookSecretReplacement replacement() {
-        return new WebhookSecretReplacement(services, this::add);
+        return replacement;
     }
 
     List<Problem> problems() {
@@ -201,23 +197,9 @@ final class SealingJob implements SealedValues {
                 }
             }
             handOverMissing(sealed, survey);
-            renewLeftovers();
+            replacement.renewLeftovers(sending.getAsBoolean() ? rows : List.of());
         }
         return Next.after(INTERVAL);
-    }
-
-    /** A restore can bring a void secret back, and a removal may have run at a peer without this bundle. */
-    private void renewLeftovers() {
-        List<WebhookRow> found = sending.getAsBoolean() ? replacement().voidRows() : List.of();
-        for (WebhookRow row : found) {
-            if (toRenew.contains(row) && replacement().renew(row)) {
-                LOG.warn(
-                        "the {} has a new secret, because a removed peer knew the former one; give its receiver the output of \"webhooks secret {}\"",
-                        row,
-                        row.name());
-            }
-        }
-        toRenew = found;
     }
 
     private void handOverMissing(List<WebhookRow> sealed, Survey survey) {

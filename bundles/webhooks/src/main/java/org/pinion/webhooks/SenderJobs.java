@@ -15,7 +15,6 @@ package org.pinion.webhooks;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,12 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SenderJobs {
     static final Duration INTERVAL = Duration.ofSeconds(3);
-
-    /**
-     * Peers of the release without jobs elect a sender by terms that count from 1, and follow the highest. The peer of the job claims this
-     * one. A higher term means that one of them has taken over from it.
-     */
-    static final long TERM = 1L << 40;
 
     /** A sender whose jobs did not run for this long may have been replaced. */
     private static final Duration STALL = Duration.ofSeconds(15);
@@ -203,10 +196,11 @@ final class SenderJobs {
 
     /** Returns the claim of the peer that this one leaves the sending to. Of two with the job, the assignment decides unless one has stalled. */
     private Optional<Claim> follow(List<PeerOutcome<Claim>> outcomes) {
-        long ownTerm = !sending ? 0 : services.executors().nanoTime() - yieldsUntilNanos < 0 ? TERM - 1 : TERM;
+        boolean mayFollow = !sending || services.executors().nanoTime() - yieldsUntilNanos < 0;
         Optional<PeerOutcome<Claim>> best = outcomes.stream()
-                .filter(outcome -> outcome.response().map(Claim::term).orElse(0L) > ownTerm)
-                .max(Comparator.comparingLong(outcome -> outcome.orThrow().term()));
+                .filter(outcome ->
+                        mayFollow && outcome.response().filter(Claim::sending).isPresent())
+                .findFirst();
         if (!best.map(PeerOutcome::peer).equals(otherSender)) {
             setSending(false);
             otherSender = best.map(PeerOutcome::peer);
@@ -215,13 +209,12 @@ final class SenderJobs {
         return best.map(PeerOutcome::orThrow);
     }
 
-    /** A standby names no term, or a peer that elects by terms could wait for it to take the role. */
     Claim answer(Sync request) {
         if (!sending) {
-            return new Claim(null, null, false);
+            return new Claim(false, "", false);
         }
         ReportedProblems reported = events().reported();
         reported.adopt(request.problems());
-        return new Claim(TERM, reported.text(episode -> true), sender.failure().isPresent());
+        return new Claim(true, reported.text(episode -> true), sender.failure().isPresent());
     }
 }

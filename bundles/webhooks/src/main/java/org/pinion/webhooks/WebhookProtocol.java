@@ -49,15 +49,8 @@ final class WebhookProtocol {
     /** The {@linkplain ReportedProblems problems} that the caller reported while it was the sender. */
     record Sync(String problems) {}
 
-    /** The sender's term, its reported problems, and whether its job fails. The term of other peers is 0 or missing. */
-    record Claim(
-            @DocumentField(optional = true) @Nullable Long claim,
-            @DocumentField(optional = true) @Nullable String problems,
-            @DocumentField(optional = true) boolean failing) {
-        long term() {
-            return claim == null ? 0 : claim;
-        }
-    }
+    /** Whether a peer is the sender, and if so its reported problems and whether its job fails. */
+    record Claim(boolean sending, String problems, boolean failing) {}
 
     /** Messages for the target with an ID. */
     record Offer(String target, List<Row> messages) {

@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,7 +34,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.fakes.MemoryClusterRecords;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
@@ -48,7 +45,6 @@ import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.internal.Workload;
-import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
@@ -56,7 +52,6 @@ import org.pinion.spi.health.internal.ClusterHealth;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.placement.CopyState;
-import org.pinion.spi.query.QueryHandler;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.credential.CreatedCredentials;
 import org.pinion.toolkit.credential.Creator;
@@ -273,38 +268,6 @@ class WebhooksTest {
         awaitAccepted("pin.removed", 2);
         await("empty queues", () -> cluster.peers.stream().allMatch(peer -> peer.waiting() == 0));
         assertThat(receiver.received).hasSize(3);
-    }
-
-    @Test
-    void thereIsOneSenderBesideAPeerThatElectsByTerms() {
-        WebhookCluster cluster = new WebhookCluster(2, LONG, folder);
-        opened.push(cluster);
-        WebhookCluster.Peer current = cluster.peers.get(0);
-        AtomicLong term = new AtomicLong(1);
-        AtomicInteger asked = new AtomicInteger();
-        cluster.peers.get(1).stop();
-        cluster.peers.get(1).services.put(QueryHandler.class, new QueryHandler() {
-            @Override
-            public String name() {
-                return "webhooks.sender";
-            }
-
-            @Override
-            public Cursor<Map<String, Object>> answer(PeerId caller, Map<String, Object> request) {
-                asked.incrementAndGet();
-                return Cursor.of(List.of(Map.<String, Object>of("claim", term.get())));
-            }
-        });
-        subscribe(cluster, "ci", receiver);
-        await("many queries", () -> asked.get() > 10);
-        assertThat(current.answer("webhooks.sender", Map.of("problems", ""))).doesNotContainKey("claim");
-
-        term.set(0);
-        await("it takes the vacant role", () -> current.status().sending());
-        assertThat(current.answer("webhooks.sender", Map.of("problems", ""))).containsEntry("claim", SenderJobs.TERM);
-
-        term.set(SenderJobs.TERM + 1);
-        await("it gives way to a successor", () -> !current.status().sending());
     }
 
     @Test

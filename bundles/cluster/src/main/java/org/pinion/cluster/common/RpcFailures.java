@@ -25,7 +25,7 @@ public final class RpcFailures {
         return is(failure, RpcException.Kind.AUTHORIZATION);
     }
 
-    /** Whether a call failed because the other peer runs IPFS Cluster, or a release without the method. */
+    /** Whether a call failed because the other peer runs IPFS Cluster, which lacks the method. */
     public static boolean isUnknownMethod(Throwable failure) {
         return is(failure, RpcException.Kind.SERVER);
     }

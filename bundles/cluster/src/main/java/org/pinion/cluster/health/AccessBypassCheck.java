@@ -99,7 +99,7 @@ final class AccessBypassCheck implements ProblemSource {
     }
 
     private static String openText(List<PeerId> open) {
-        return "the APIs of " + TrustCheck.names(open) + " enforce no users, roles or quotas, as is so for IPFS Cluster"
-                + " and earlier releases of Pinion; upgrade such peers, or let only administrators reach their APIs";
+        return "the APIs of " + TrustCheck.names(open)
+                + " enforce no users, roles or quotas, as is so for IPFS Cluster; replace such peers, or let only administrators reach their APIs";
     }
 }

@@ -130,7 +130,7 @@ final class SettingsCheck {
         }
         return Optional.ofNullable(comparison.differences).map(differences -> {
             Map<String, String> theirs = new TreeMap<>(own);
-            // A release that does not report a key says nothing about it.
+            // A peer that does not report a key says nothing about it.
             differences.forEach(one -> theirs.computeIfPresent(
                     one.key(), (key, ours) -> one.there().isEmpty() ? null : one.there()));
             return theirs;
@@ -164,7 +164,7 @@ final class SettingsCheck {
                 .map(key -> key + " is " + shown(theirs.get(key)) + " on this peer and " + shown(usual.get(key))
                         + " on " + reference
                         + (keys.size() > 1 ? ", and \"config diff\" lists " + (keys.size() - 1) + " more" : "")
-                        + "; set it for all peers with \"config set\", and in service.json on earlier releases");
+                        + "; set it for all peers with \"config set\"");
     }
 
     private static String shown(@Nullable String value) {

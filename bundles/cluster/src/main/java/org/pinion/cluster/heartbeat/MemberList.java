@@ -70,7 +70,6 @@ public final class MemberList implements MetricListener, AlertListener {
     private final MemberSnapshots snapshots;
     private final Liveness liveness;
     private final MemberTables tables;
-    private final RemovalCompletion completion;
     private final RaftMemberRecords raftRecords;
     private final Job job;
     private final Map<PeerId, KnownPeer> peers = new ConcurrentSkipListMap<>();
@@ -113,7 +112,6 @@ public final class MemberList implements MetricListener, AlertListener {
             tableChanges.incrementAndGet();
             job.wake();
         });
-        completion = new RemovalCompletion(peer, tables);
         raftRecords = new RaftMemberRecords(peer, tables);
         snapshots.readEntriesFrom(() -> {
             load();
@@ -310,9 +308,10 @@ public final class MemberList implements MetricListener, AlertListener {
         save();
         if (replicated && tables.unwritable().isEmpty()) {
             record(rows);
-        }
-        if ((replicated || recordQuorum()) && completion.step()) {
-            return Next.after(RemovalCompletion.PATIENCE);
+        } else if (!replicated && quorum.now() != null && tables.isReadable()) {
+            Set<PeerId> pinged = Set.copyOf(returned);
+            returned.removeAll(pinged);
+            raftRecords.write(snapshot(), peers, pinged);
         }
         return peers.keySet().stream().allMatch(this::isAlive) ? Next.IDLE : Next.after(EXPIRY_INTERVAL);
     }
@@ -343,16 +342,6 @@ public final class MemberList implements MetricListener, AlertListener {
         if (raft.leader().isPresent()) {
             peers.keySet().removeIf(peer -> !listed.contains(peer) && !isAlive(peer));
         }
-    }
-
-    /** Returns whether this peer keeps the records of a Raft cluster. */
-    private boolean recordQuorum() {
-        if (quorum.now() == null || !tables.isReadable()) {
-            return false;
-        }
-        Set<PeerId> pinged = Set.copyOf(returned);
-        returned.removeAll(pinged);
-        return raftRecords.write(snapshot(), peers, pinged);
     }
 
     /** By the monotonic clock, so that a wrong wall clock cannot make this peer believe that it is alone. */

@@ -23,14 +23,14 @@ import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.toolkit.internal.RemovalState;
 
 /**
- * What a peer announces in its pings about its role in the cluster. Peers of the reference and of earlier releases
+ * What a peer announces in its pings about its role in the cluster. Peers of IPFS Cluster
  * announce nothing, and neither does a peer whose consensus component is not running.
  *
  * @param cluster {@value #RAFT}, or {@value #CRDT} and the cluster's name; empty if not announced
  * @param role whether the peer writes to the pin set
  * @param repins whether the peer reallocates the pins of failed peers
  * @param authenticates whether the peer's APIs enforce users and roles; announced under any consensus
- * @param jobs the shared jobs that the peer offers to run; null if its release announces none
+ * @param jobs the shared jobs that the peer offers to run
  * @param settings a digest of the settings that members compare; empty if not announced
  * @param run differs after every start of the peer; empty if not announced
  * @param removals the {@linkplain RemovalState#digest digest of the removals} under CRDT; empty if not announced
@@ -41,7 +41,7 @@ public record MemberProfile(
         Role role,
         boolean repins,
         boolean authenticates,
-        @Nullable List<String> jobs,
+        List<String> jobs,
         String settings,
         String run,
         String removals,
@@ -52,12 +52,12 @@ public record MemberProfile(
     static final String CRDT = "crdt:";
 
     public MemberProfile {
-        jobs = jobs == null ? null : List.copyOf(jobs);
+        jobs = List.copyOf(jobs);
     }
 
     /** The profile of a peer that has no users. */
     public MemberProfile(String cluster, Role role, boolean repins) {
-        this(cluster, role, repins, false, null, "", "", "", false);
+        this(cluster, role, repins, false, List.of(), "", "", "", false);
     }
 
     public MemberProfile withAuthentication(boolean inUse) {

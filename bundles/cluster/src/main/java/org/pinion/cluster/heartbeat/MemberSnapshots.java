@@ -148,7 +148,7 @@ public final class MemberSnapshots implements Members {
         }
     }
 
-    /** Takes whether a member's IPFS node is known to be in the same network. Kubo and release 0.2.0 announce no swarm key. */
+    /** Takes whether a member's IPFS node is known to be in the same network. Kubo announces no swarm key. */
     public void observeNode(PeerId member, boolean hasConnected) {
         if (hasConnected ? inSwarm.add(member) : inSwarm.remove(member)) {
             changed();

@@ -13,7 +13,6 @@
  */
 package org.pinion.cluster.heartbeat;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,33 +105,19 @@ final class MemberTables {
         all.entrySet()
                 .removeIf(row ->
                         row.getValue().distrusted() && trust.of(row.getKey()).orElse(false));
-        noted().forEach((peer, noted) ->
-                all.compute(peer, (same, row) -> row != null && noted.contains(row) ? row : noted.get(0)));
+        all.putAll(noted());
         return all;
     }
 
     /** Distrusts survive a cleanup and a restore, so a note about this peer would keep it out of a cluster that it founds later. */
-    private Map<PeerId, List<Removal>> noted() {
-        Map<PeerId, List<Removal>> all = new TreeMap<>();
+    private Map<PeerId, Removal> noted() {
+        Map<PeerId, Removal> all = new TreeMap<>();
         trust.notes()
                 .forEach((peer, notes) -> notes.stream()
                         .map(NOTE::matcher)
                         .filter(Matcher::matches)
-                        .forEach(note -> all.computeIfAbsent(peer, none -> new ArrayList<>())
-                                .add(new Removal(note.group(1), true))));
+                        .forEach(note -> all.putIfAbsent(peer, new Removal(note.group(1), true))));
         all.remove(self);
-        return all;
-    }
-
-    /** The removals that are in force, but lack a row that earlier releases read. */
-    Map<PeerId, Removal> incomplete() {
-        Map<PeerId, Removal> all = new TreeMap<>();
-        noted().forEach((peer, noted) -> {
-            Optional<Removal> row = removals.get(peer.toString()).filter(noted::contains);
-            if (row.isEmpty() || !trust.isDistrustedInPeerRow(peer)) {
-                all.put(peer, row.orElse(noted.get(0)));
-            }
-        });
         return all;
     }
 
@@ -163,22 +148,14 @@ final class MemberTables {
             return;
         }
         // The removed peer chooses its run, and must not be able to make the key invalid.
-        String run = removal.run() != null
-                        && NOTE.matcher("removed:" + removal.run()).matches()
-                ? removal.run()
-                : null;
-        trust.distrust(peer, run == null ? "removed" : "removed:" + run);
+        String note = "removed:" + removal.run();
+        trust.distrust(peer, removal.run() != null && NOTE.matcher(note).matches() ? note : "removed");
         try {
-            complete(peer, new Removal(run, true));
+            // The removed peer ignores the note about itself.
+            removals.put(peer.toString(), new Removal(null, true));
         } catch (ClusterException e) {
-            LOG.warn("{} is removed, but peers of earlier releases will learn of it later: {}", peer, e.getMessage());
+            LOG.warn("{} is removed, but its own records will not say so: {}", peer, e.getMessage());
         }
-    }
-
-    /** Writes the rows that earlier releases read. Their order does not matter. */
-    void complete(PeerId peer, Removal removal) {
-        removals.put(peer.toString(), removal);
-        trust.distrustInPeerRow(peer);
     }
 
     /** Ends a removal. Its distrust stays, so one that has a distrust ends only where everybody is trusted. */

@@ -13,6 +13,13 @@
  */
 package org.pinion.cluster.heartbeat;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -21,10 +28,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -56,12 +62,12 @@ public record PingValue(
 
     private static final int MAX_PROBLEMS = 16;
     private static final int MAX_PROBLEM_CHARS = 512;
+    private static final JsonFactory JSON = new JsonFactory();
     private static final String SINCE = "problems_since";
     private static final String PROBLEM_TEXT = ": ";
 
     private static final String REACHABILITY = "reachability";
     private static final String CLUSTER = "cluster";
-    private static final String CLUSTER_KEY = '"' + CLUSTER + "\":";
     private static final String ROLE = "role";
     private static final String REPINNING = "repinning";
     private static final String AUTHENTICATION = "authentication";
@@ -123,56 +129,52 @@ public record PingValue(
         return profile.cluster().equals(cut(cluster));
     }
 
+    /** It uses Jackson's streaming classes, because an idle peer must not load its mapper. */
     public String toJson() {
-        StringBuilder out = new StringBuilder("{");
-        if (!peername.isEmpty()) {
-            text(out.append("\"peer_name\":"), peername);
+        StringWriter json = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(json)) {
+            out.writeStartObject();
+            write(out, "peer_name", peername);
+            write(out, "ipfs_id", Objects.toString(ipfsId, ""));
+            write(out, "ipfs_addresses", ipfsAddresses);
+            write(out, "problems", withCodes(problems));
+            write(out, SINCE, withCodes(since));
+            write(out, REACHABILITY, reachability);
+            if (!profile.cluster().isEmpty()) {
+                write(out, CLUSTER, cut(profile.cluster()));
+                write(out, ROLE, profile.role().text());
+                write(out, REPINNING, profile.repins() ? ON : "off");
+            }
+            write(out, AUTHENTICATION, profile.authenticates() ? ON : "");
+            write(out, RECEIPTS, profile.issuesReceipts() ? ON : "");
+            write(out, SETTINGS, profile.settings());
+            write(out, JOBS, profile.jobs());
+            write(out, RUN, profile.run());
+            write(out, REMOVALS, profile.removals());
+            out.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        if (ipfsId != null) {
-            text(comma(out).append("\"ipfs_id\":"), ipfsId.toString());
+        return json.toString();
+    }
+
+    private static void write(JsonGenerator out, String key, String text) throws IOException {
+        if (!text.isEmpty()) {
+            out.writeStringField(key, text);
         }
-        if (!ipfsAddresses.isEmpty()) {
-            texts(comma(out).append("\"ipfs_addresses\":"), ipfsAddresses.stream());
+    }
+
+    private static void write(JsonGenerator out, String key, List<?> items) throws IOException {
+        if (!items.isEmpty()) {
+            out.writeFieldName(key);
+            out.writeArray(items.stream().map(Object::toString).toArray(String[]::new), 0, items.size());
         }
-        if (!problems.isEmpty()) {
-            texts(
-                    comma(out).append(PROBLEMS).append(':'),
-                    problems.entrySet().stream().map(problem -> problem.getKey() + PROBLEM_TEXT + problem.getValue()));
-        }
-        if (!since.isEmpty()) {
-            texts(
-                    comma(out).append('"').append(SINCE).append("\":"),
-                    since.entrySet().stream().map(problem -> problem.getKey() + PROBLEM_TEXT + problem.getValue()));
-        }
-        if (!reachability.isEmpty()) {
-            text(comma(out).append('"').append(REACHABILITY).append("\":"), reachability);
-        }
-        if (!profile.cluster().isEmpty()) {
-            text(comma(out).append(CLUSTER_KEY), cut(profile.cluster()));
-            text(
-                    comma(out).append('"').append(ROLE).append("\":"),
-                    profile.role().text());
-            text(comma(out).append('"').append(REPINNING).append("\":"), profile.repins() ? ON : "off");
-        }
-        if (profile.authenticates()) {
-            text(comma(out).append('"').append(AUTHENTICATION).append("\":"), ON);
-        }
-        if (profile.issuesReceipts()) {
-            text(comma(out).append('"').append(RECEIPTS).append("\":"), ON);
-        }
-        if (!profile.settings().isEmpty()) {
-            text(comma(out).append('"').append(SETTINGS).append("\":"), profile.settings());
-        }
-        if (profile.jobs() != null) {
-            texts(comma(out).append('"').append(JOBS).append("\":"), profile.jobs().stream());
-        }
-        if (!profile.run().isEmpty()) {
-            text(comma(out).append('"').append(RUN).append("\":"), profile.run());
-        }
-        if (!profile.removals().isEmpty()) {
-            text(comma(out).append('"').append(REMOVALS).append("\":"), profile.removals());
-        }
-        return out.append('}').toString();
+    }
+
+    private static List<String> withCodes(Map<String, ?> byCode) {
+        return byCode.entrySet().stream()
+                .map(problem -> problem.getKey() + PROBLEM_TEXT + problem.getValue())
+                .toList();
     }
 
     /** Parses a value. Returns {@link #UNKNOWN} if it is malformed, or empty like that of a locally recorded ping. */
@@ -188,28 +190,15 @@ public record PingValue(
     }
 
     private static PingValue parseUncached(String json) {
-        if (json.isEmpty()) {
-            return UNKNOWN;
-        }
-        try {
-            return new Reader(json).read();
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+        try (JsonParser in = JSON.createParser(json)) {
+            return Fields.read(in).toValue();
+        } catch (IOException | IllegalArgumentException malformed) {
             return UNKNOWN;
         }
     }
 
     private static String cut(String text) {
         return text.length() <= MAX_PROBLEM_CHARS ? text : text.substring(0, MAX_PROBLEM_CHARS) + "\u2026";
-    }
-
-    private static void texts(StringBuilder out, Stream<?> all) {
-        StringJoiner list = new StringJoiner(",", "[", "]");
-        all.forEach(one -> {
-            StringBuilder quoted = new StringBuilder();
-            text(quoted, one.toString());
-            list.add(quoted);
-        });
-        out.append(list);
     }
 
     /** Parses a problem of the form {@code code: text}, and ignores any other form. */
@@ -232,139 +221,53 @@ public record PingValue(
         }
     }
 
-    private static StringBuilder comma(StringBuilder out) {
-        return out.length() > 1 ? out.append(',') : out;
-    }
-
-    private static void text(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029') {
-                out.append(String.format("\\u%04x", (int) c));
-            } else {
-                out.append(c);
-            }
-        }
-        out.append('"');
-    }
-
-    /** Parses one flat object of strings and arrays of strings. */
-    private static final class Reader {
-        private final String json;
-        private int at;
-
-        Reader(String json) {
-            this.json = json;
-        }
-
-        PingValue read() {
-            String name = "";
-            PeerId id = null;
-            List<Multiaddr> addresses = new ArrayList<>();
-            SortedMap<String, String> problems = new TreeMap<>();
-            Map<String, Instant> since = new HashMap<>();
-            String reachability = "";
-            String cluster = "";
-            MemberProfile.Role role = MemberProfile.Role.UNKNOWN;
-            boolean repins = false;
-            boolean authenticates = false;
-            boolean receipts = false;
-            List<String> jobs = null;
-            String run = "";
-            String settings = "";
-            String removals = "";
-            expect('{');
-            while (!accept('}')) {
-                String key = text();
-                expect(':');
-                List<String> values = values();
-                switch (key) {
-                    case "peer_name" -> name = values.get(0);
-                    case "ipfs_id" -> id = values.get(0).isEmpty() ? null : PeerId.parse(values.get(0));
-                    case "ipfs_addresses" -> values.forEach(value -> addresses.add(Multiaddr.parse(value)));
-                    case "problems" -> values.forEach(value -> problem(value, problems));
-                    case SINCE -> values.forEach(value -> began(value, since));
-                    case REACHABILITY -> reachability = cut(values.get(0));
-                    case CLUSTER -> cluster = cut(values.get(0));
-                    case ROLE -> role = MemberProfile.Role.of(values.get(0));
-                    case REPINNING -> repins = values.get(0).equals(ON);
-                    case RECEIPTS -> receipts = values.get(0).equals(ON);
-                    case JOBS -> jobs = values;
-                    case RUN -> run = cut(values.get(0));
-                    case REMOVALS -> removals = cut(values.get(0));
-                    case SETTINGS -> settings = cut(values.get(0));
-                    case AUTHENTICATION -> authenticates = values.get(0).equals(ON);
-                    default -> {
-                        // A later release may add keys.
+    /** The strings of a JSON object by key. Arrays are flattened, and other values are skipped. */
+    private record Fields(Map<String, List<String>> byKey) {
+        static Fields read(JsonParser in) throws IOException {
+            Map<String, List<String>> byKey = new HashMap<>();
+            in.nextToken();
+            for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
+                List<String> texts = new ArrayList<>();
+                do {
+                    if (in.nextToken() == JsonToken.VALUE_STRING) {
+                        texts.add(in.getText());
                     }
-                }
-                accept(',');
+                } while (in.getParsingContext().getNestingDepth() > 1);
+                byKey.put(key, texts);
             }
+            return new Fields(byKey);
+        }
+
+        private List<String> list(String key) {
+            return byKey.getOrDefault(key, List.of());
+        }
+
+        private String text(String key) {
+            return list(key).isEmpty() ? "" : list(key).get(0);
+        }
+
+        PingValue toValue() {
+            SortedMap<String, String> problems = new TreeMap<>();
+            list("problems").forEach(sent -> problem(sent, problems));
+            Map<String, Instant> since = new HashMap<>();
+            list(SINCE).forEach(sent -> began(sent, since));
             return new PingValue(
-                    name,
-                    id,
-                    addresses,
+                    text("peer_name"),
+                    text("ipfs_id").isEmpty() ? null : PeerId.parse(text("ipfs_id")),
+                    list("ipfs_addresses").stream().map(Multiaddr::parse).toList(),
                     problems,
                     since,
-                    reachability,
-                    new MemberProfile(cluster, role, repins, authenticates, jobs, settings, run, removals, receipts));
-        }
-
-        private List<String> values() {
-            if (!accept('[')) {
-                return List.of(text());
-            }
-            List<String> values = new ArrayList<>();
-            while (!accept(']')) {
-                values.add(text());
-                accept(',');
-            }
-            return values;
-        }
-
-        private String text() {
-            expect('"');
-            StringBuilder out = new StringBuilder();
-            for (char c = json.charAt(at++); c != '"'; c = json.charAt(at++)) {
-                out.append(c == '\\' ? escaped() : c);
-            }
-            return out.toString();
-        }
-
-        private char escaped() {
-            char c = json.charAt(at++);
-            return switch (c) {
-                case 'n' -> '\n';
-                case 't' -> '\t';
-                case 'r' -> '\r';
-                case 'b' -> '\b';
-                case 'f' -> '\f';
-                case 'u' -> {
-                    at += 4;
-                    yield (char) Integer.parseInt(json.substring(at - 4, at), 16);
-                }
-                default -> c;
-            };
-        }
-
-        private void expect(char wanted) {
-            if (!accept(wanted)) {
-                throw new IllegalArgumentException("no '" + wanted + "' at " + at);
-            }
-        }
-
-        private boolean accept(char wanted) {
-            while (at < json.length() && json.charAt(at) <= ' ') {
-                at++;
-            }
-            if (at < json.length() && json.charAt(at) == wanted) {
-                at++;
-                return true;
-            }
-            return false;
+                    cut(text(REACHABILITY)),
+                    new MemberProfile(
+                            cut(text(CLUSTER)),
+                            MemberProfile.Role.of(text(ROLE)),
+                            text(REPINNING).equals(ON),
+                            text(AUTHENTICATION).equals(ON),
+                            list(JOBS),
+                            cut(text(SETTINGS)),
+                            cut(text(RUN)),
+                            cut(text(REMOVALS)),
+                            text(RECEIPTS).equals(ON)));
         }
     }
 }

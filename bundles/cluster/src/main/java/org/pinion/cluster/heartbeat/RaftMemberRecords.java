@@ -52,18 +52,18 @@ final class RaftMemberRecords {
     }
 
     /**
-     * Writes the rows that are missing or outdated, and returns whether this peer is the one to do that.
+     * Writes the rows that are missing or outdated, if this peer leads.
      *
      * @param returned the removed peers that have pinged from another run since their removal
      */
-    boolean write(ClusterMembership now, Map<PeerId, KnownPeer> known, Set<PeerId> returned) {
+    void write(ClusterMembership now, Map<PeerId, KnownPeer> known, Set<PeerId> returned) {
         Consensus raft = consensus.get();
         written = List.of();
         boolean led = leads(raft);
         // An engine that is restarting lists only this peer.
         List<PeerId> members = raft.peers();
         if (!led || !leads(raft) || tables.unwritable().isPresent()) {
-            return false;
+            return;
         }
         Map<PeerId, MemberTables.Row> rows = tables.members();
         rows.keySet().stream().filter(peer -> !members.contains(peer)).forEach(tables::delete);
@@ -84,7 +84,6 @@ final class RaftMemberRecords {
             }
         }
         written = members;
-        return true;
     }
 
     private void record(PeerId member, MemberTables.Row row, MemberTables.@Nullable Row stored) {

@@ -42,7 +42,7 @@ final class RemovalAgreement implements MemberAgreement, MetricListener, AlertLi
     private final Part<ReplicaController> controller;
     private final Runnable ping;
 
-    /** The digest in each writer's last ping. It is empty for a peer of release 0.1.0, which has none. */
+    /** The digest in each writer's last ping. It is empty for a peer that runs no CRDT. */
     private final Map<PeerId, String> announced = new ConcurrentHashMap<>();
 
     RemovalAgreement(LocalPeer peer, MemberList members, Runnable ping) {

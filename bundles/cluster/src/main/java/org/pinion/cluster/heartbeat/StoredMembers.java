@@ -13,15 +13,9 @@
  */
 package org.pinion.cluster.heartbeat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
-import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
@@ -42,21 +36,9 @@ record StoredMembers(Map<String, KnownPeer> peers, Map<String, MemberTables.Remo
             Documents.columnCodec(StoredMembers.class),
             "the local copy of the member list");
 
-    private static final SingleRow<String> EARLIER_NAMES = SingleRow.derived(
-            Space.META,
-            "cluster/names",
-            ColumnCodec.TEXT.describedAs("a line for each peer: ID, blank, URL-encoded name"),
-            "the members as earlier releases stored them");
-
-    private static final SingleRow<String> EARLIER_WRITERS = SingleRow.derived(
-            Space.META,
-            "maintenance/repair/peers",
-            ColumnCodec.TEXT.describedAs("peer IDs, separated by blanks"),
-            "the writers as earlier releases stored them");
-
     static StoredMembers read(Datastore store) {
         try {
-            StoredMembers stored = Objects.requireNonNullElseGet(ROW.get(store), () -> readEarlier(store));
+            StoredMembers stored = ROW.getOr(store, NONE);
             stored.peers.keySet().forEach(PeerId::parse);
             stored.removals.keySet().forEach(PeerId::parse);
             return stored;
@@ -68,24 +50,7 @@ record StoredMembers(Map<String, KnownPeer> peers, Map<String, MemberTables.Remo
         }
     }
 
-    private static StoredMembers readEarlier(Datastore store) {
-        Map<String, KnownPeer> peers = new TreeMap<>();
-        EARLIER_WRITERS.getOr(store, "").replace(' ', '\n').lines().forEach(id -> peers.put(id, KnownPeer.UNKNOWN));
-        EARLIER_NAMES.getOr(store, "").lines().forEach(line -> {
-            int blank = Math.max(0, line.indexOf(' '));
-            peers.put(
-                    line.substring(0, blank),
-                    new KnownPeer(URLDecoder.decode(line.substring(blank + 1), UTF_8), "", false, null));
-        });
-        return new StoredMembers(peers, Map.of());
-    }
-
     void write(Datastore store) {
-        store.write(
-                new WriteBatch(Purpose.RECORDS)
-                        .put(ROW, this)
-                        .delete(EARLIER_NAMES)
-                        .delete(EARLIER_WRITERS),
-                Datastore.Durability.LATER);
+        store.write(new WriteBatch(Purpose.RECORDS).put(ROW, this), Datastore.Durability.LATER);
     }
 }

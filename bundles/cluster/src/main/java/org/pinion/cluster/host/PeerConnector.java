@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.common.Backoff;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -77,7 +78,7 @@ public final class PeerConnector implements HostListener {
     private final Set<Multiaddr> lookedUp = new HashSet<>();
 
     private final Map<PeerId, Integer> failures = new HashMap<>();
-    private final Map<PeerId, String> secretMismatches = new ConcurrentHashMap<>();
+    private final Map<PeerId, Mismatch> secretMismatches = new ConcurrentHashMap<>();
     /** Removed peers that have not joined again, the oldest first. */
     private final Set<PeerId> removed = BoundedMap.newSet(MAX_REMOVED);
 
@@ -209,7 +210,7 @@ public final class PeerConnector implements HostListener {
     }
 
     /** The known peers that have another network secret, each with an explanation for the operator. Any thread. */
-    Map<PeerId, String> secretMismatches() {
+    Map<PeerId, Mismatch> mismatches() {
         return Map.copyOf(secretMismatches);
     }
 
@@ -297,7 +298,9 @@ public final class PeerConnector implements HostListener {
     private void logFailure(PeerId peer, int count, Throwable reason) {
         boolean secretDiffers = NetworkException.isSecretDiffers(reason);
         String text = String.valueOf(reason.getMessage());
-        if (secretDiffers && secretMismatches.putIfAbsent(peer, text + COMPARE) == null) {
+        if (secretDiffers
+                && secretMismatches.putIfAbsent(peer, new Mismatch(ProblemCodes.SECRET_DIFFERS, text + COMPARE))
+                        == null) {
             LOG.error("{}{}", text, COMPARE);
         } else if (count > 1 || secretDiffers) {
             LOG.debug("cannot connect to {}, attempt {}: {}", peer, count, text);

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.pinion.cluster.common.ClusterLog;
-import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -159,9 +158,7 @@ final class RunningHost {
 
     private static Map<PeerId, Mismatch> mismatches(PeerConnector connector, ProtocolGate gate) {
         Map<PeerId, Mismatch> all = new HashMap<>(gate.mismatches());
-        connector
-                .secretMismatches()
-                .forEach((peer, text) -> all.put(peer, new Mismatch(ProblemCodes.SECRET_DIFFERS, text)));
+        all.putAll(connector.mismatches());
         return all;
     }
 

@@ -92,8 +92,7 @@ final class JobAssigner {
         for (PeerId peer : now.othersOnline()) {
             if (now.hasPinged(peer)) {
                 pinging.add(peer);
-                offers.compute(
-                        peer, (same, none) -> now.lastPing(peer).profile().jobs());
+                offers.put(peer, now.lastPing(peer).profile().jobs());
             }
         }
         List<PeerNames.Member> writers =

@@ -36,7 +36,6 @@ import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.records.RecordSync;
 import org.pinion.spi.rpc.RpcClient;
 import org.pinion.spi.rpc.RpcMethods;
-import org.pinion.toolkit.query.PeerOutcome;
 import org.pinion.toolkit.query.Queries;
 import org.pinion.toolkit.query.Query;
 
@@ -73,24 +72,18 @@ final class MemberProbe {
         if (!(consensus instanceof NamedCluster cluster)) {
             // An empty Raft peer is also ready as a cluster of its own, or with other empty peers.
             return queries.askUntil(others, STATE, Query.EMPTY, State::joined).stream()
-                    .anyMatch(this::hasJoined);
+                    .anyMatch(
+                            outcome -> outcome.response().filter(State::joined).isPresent());
         }
         return local.part(RecordSync.class).get().hasReceived()
                 || others.stream()
                         .filter(peer -> isTrusted(peer)
                                 && cluster.affiliation(peer) == NamedCluster.Affiliation.SAME
-                                && predatesRecords(peer))
+                                && runsIpfsCluster(local.host().get(), peer))
                         .flatMap(peer -> identity(peer).stream())
                         .findFirst()
                         .filter(member -> member.clusterPeers().stream().noneMatch(this::mayGiveRecords))
                         .isPresent();
-    }
-
-    /** A peer that reports its identity has started. If it lacks the query even then, it runs an earlier release. */
-    private boolean hasJoined(PeerOutcome<State> outcome) {
-        return outcome.kind() == PeerOutcome.Kind.UNSUPPORTED
-                ? identity(outcome.peer()).isPresent() && ask(outcome.peer()).kind() == PeerOutcome.Kind.UNSUPPORTED
-                : outcome.response().filter(State::joined).isPresent();
     }
 
     /** Whether these peers are new too, and name this one and no outsider in {@code --bootstrap}. */
@@ -107,16 +100,6 @@ final class MemberProbe {
                                 .isPresent());
     }
 
-    private boolean predatesRecords(PeerId peer) {
-        return runsIpfsCluster(local.host().get(), peer)
-                || (!local.part(RecordSync.class).get().isOfferedBy(peer)
-                        && profile(peer)
-                                .filter(profile ->
-                                        profile.jobs() == null && profile.role() != MemberProfile.Role.FOLLOWER)
-                                .isPresent()
-                        && ask(peer).kind() == PeerOutcome.Kind.UNSUPPORTED);
-    }
-
     /** A member of which nothing is known yet may have records. */
     private boolean mayGiveRecords(PeerId peer) {
         boolean counts = isTrusted(peer)
@@ -126,8 +109,11 @@ final class MemberProbe {
                 && profile(peer)
                         .map(profile -> profile.role() == MemberProfile.Role.WRITER)
                         .orElse(true)
-                && !predatesRecords(peer)
-                && ask(peer).response().map(State::joined).orElse(true);
+                && !runsIpfsCluster(local.host().get(), peer)
+                && queries.ask(peer, STATE, Query.EMPTY)
+                        .response()
+                        .map(State::joined)
+                        .orElse(true);
     }
 
     /** False until the peer has been identified. */
@@ -141,10 +127,6 @@ final class MemberProbe {
 
     private boolean isTrusted(PeerId peer) {
         return local.part(TrustPolicy.class).get().isTrusted(peer);
-    }
-
-    private PeerOutcome<State> ask(PeerId peer) {
-        return queries.ask(peer, STATE, Query.EMPTY);
     }
 
     private Optional<MemberProfile> profile(PeerId peer) {

@@ -99,7 +99,7 @@ public final class KeptBytesEndpoint implements EndpointProvider {
                 .command(EndpointCommand.of("ipfs kept")
                         .example("{}", "shows why unpinned content still takes space")
                         .describedAs("Run the command below an entry, and then \"ipfs gc\", to free its space. A peer "
-                                + "that is offline, or runs IPFS Cluster or an earlier release, is shown as unknown.")
+                                + "that is offline, or runs IPFS Cluster, is shown as unknown.")
                         .shownAs("{message}"))
                 .jsonOf((endpoint, call) -> endpoint.list(call.flag("local"))));
     }
@@ -140,8 +140,7 @@ public final class KeptBytesEndpoint implements EndpointProvider {
                 outcome.orThrow().entries().isEmpty()
                         ? List.of(KeptEntry.NONE)
                         : outcome.orThrow().entries();
-            case UNSUPPORTED ->
-                List.of(KeptEntry.unknown("it runs IPFS Cluster or an earlier release, which cannot tell"));
+            case UNSUPPORTED -> List.of(KeptEntry.unknown("it runs IPFS Cluster, which cannot tell"));
             case UNREACHABLE, FAILED -> List.of(KeptEntry.unknown(member.online() ? outcome.error() : "it is offline"));
         };
     }

@@ -69,7 +69,7 @@ final class RaftRemovals implements ProblemSource {
         if (unwritable.isPresent() && distrust && !now.trustsEverybody()) {
             throw new ClusterException(ErrorCode.UNAVAILABLE, peer + " was not removed: " + unwritable.get());
         }
-        // Where everybody is trusted, a member whose release has no records has to be removable without one.
+        // Where everybody is trusted, a member is also removable while no record can be written.
         if (unwritable.isEmpty()
                 && (consensus.get().peers().contains(peer)
                         || tables.of(peer)

@@ -97,7 +97,7 @@ final class RemovalCatchUp {
                 history);
     }
 
-    /** The {@link RemovalState#digest} of each of these peers that responds. It is empty for a release that has none. */
+    /** The {@link RemovalState#digest} of each of these peers that responds. It is empty for a peer of IPFS Cluster. */
     Map<PeerId, String> digestsOf(List<PeerId> peers) {
         Map<PeerId, String> digests = new HashMap<>();
         for (PeerOutcome<LastWrite> outcome : queries.askAll(peers, LAST_WRITE, Query.EMPTY)) {
@@ -138,7 +138,7 @@ final class RemovalCatchUp {
 
     /**
      * Under CRDT, waits for the last write of a peer and for all that it has merged, since nobody fetches from it once it is distrusted. It is
-     * the only current member if the others have new datastores or folders from earlier. Earlier releases cannot tell.
+     * the only current member if the others have new datastores or folders from earlier. IPFS Cluster cannot tell.
      */
     void withWritesOf(PeerId peer, Consumer<Duration> pause) {
         // The first history stays the goal, because that of a busy cluster keeps growing.

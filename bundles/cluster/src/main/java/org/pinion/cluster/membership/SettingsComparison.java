@@ -80,7 +80,7 @@ final class SettingsComparison {
         return RpcFailures.isUnknownMethod(cause)
                 ? new ClusterException(
                         ErrorCode.NOT_SUPPORTED,
-                        "peer " + peer + " cannot report its settings: it runs another program, or an older version",
+                        "peer " + peer + " cannot report its settings: it runs IPFS Cluster",
                         cause)
                 : cause;
     }

@@ -54,12 +54,10 @@ public final class SavedOwners {
         marks = OwnerMarks.of(saved);
     }
 
-    /** Has the sources write the records of the owners that have ended. */
-    public void bringBack() {
-        bringBack(OwnerMarks.exportedAt(saved), false);
-    }
-
-    /** As {@link #bringBack()}, for a pin that was exported at a time, if that is known. A dry run only finds out what would not return. */
+    /**
+     * Has the sources write the records of the owners that have ended, for a pin that was exported at a time, if that is known.
+     * A dry run only finds out what would not return.
+     */
     public void bringBack(@Nullable Instant exportedAt, boolean isDryRun) {
         ask(now, exportedAt, isDryRun);
         if (!isDryRun

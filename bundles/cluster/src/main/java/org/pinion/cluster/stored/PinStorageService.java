@@ -73,11 +73,6 @@ public final class PinStorageService implements PinStorage {
     }
 
     @Override
-    public CompletionStage<StorageStatus> whenStored(Cid cid, Duration timeout) {
-        return whenStored(cid, OwnTerms.SHARED, timeout);
-    }
-
-    @Override
     public CompletionStage<StorageStatus> whenStored(Cid cid, OwnTerms terms, Duration timeout) {
         StatusMailbox watch;
         try {

@@ -43,7 +43,7 @@ class HeartbeatTest {
         assertThat(ping.name()).isEqualTo("ping");
         assertThat(ping.value())
                 .startsWith("{\"peer_name\":\"peer-one\",\"ipfs_id\":\"" + peer(9)
-                        + "\",\"ipfs_addresses\":[\"/ip4/10.0.0.9/tcp/4001\"],\"jobs\":[],\"run\":");
+                        + "\",\"ipfs_addresses\":[\"/ip4/10.0.0.9/tcp/4001\"],\"run\":");
         assertThat(ping.expireUnixNanos()).isEqualTo(Metric.unixNanos(now().plusSeconds(30)));
 
         ipfs.down = true;

@@ -84,17 +84,6 @@ class MemberListTest {
     }
 
     @Test
-    void theRowsOfEarlierReleasesAreMigrated() {
-        store("cluster/names", Fakes.SELF + " me\n" + peer(2) + " rack+1%0AM%C3%BCnchen\n");
-        store("maintenance/repair/peers", peer(2) + " " + peer(3));
-        start();
-        start();
-
-        assertThat(list.snapshot().remembered()).containsExactly(peer(2), peer(3));
-        assertThat(names.name(peer(2))).isEqualTo("rack 1\nMünchen");
-    }
-
-    @Test
     void anUnreadableCopyIsReplaced() {
         store("cluster/members", "{broken");
         start();

@@ -53,7 +53,6 @@ class MemberTablesTest {
     void aPeerCannotPreventItsRemovalByTheRunThatItAnnounces() {
         tables.remove(B, new MemberTables.Removal("x\n".repeat(1000), true));
         assertThat(tables.removals()).containsOnlyKeys(B);
-        assertThat(tables.incomplete()).isEmpty();
     }
 
     @Test

@@ -224,11 +224,11 @@ class PeerConnectorTest {
         host.failure = new NetworkException(
                 NetworkException.Reason.SECRET_DIFFERS, "handshake with " + peer(9) + " failed: secret differs");
         keeper.start(List.of(Multiaddr.parse(at(9, 1))));
-        assertThat(keeper.secretMismatches()).containsOnlyKeys(peer(9));
-        assertThat(keeper.secretMismatches().get(peer(9))).contains("secret differs; compare cluster.secret");
+        assertThat(keeper.mismatches()).containsOnlyKeys(peer(9));
+        assertThat(keeper.mismatches().get(peer(9)).text()).contains("secret differs; compare cluster.secret");
         host.reachable.add(peer(9));
         executors.advance(Duration.ofSeconds(1));
-        assertThat(keeper.secretMismatches()).isEmpty();
+        assertThat(keeper.mismatches()).isEmpty();
     }
 
     @Test
@@ -240,7 +240,7 @@ class PeerConnectorTest {
         host.failure = new NetworkException(NetworkException.Reason.SECRET_DIFFERS, "secret differs");
         keeper.found(new PeerAddresses(peer(8), List.of(Multiaddr.parse("/ip4/10.0.0.8/tcp/1"))));
         assertThat(host.dialled).contains(peer(8));
-        assertThat(keeper.secretMismatches()).isEmpty();
+        assertThat(keeper.mismatches()).isEmpty();
     }
 
     private static String at(int number, int port) {

@@ -51,7 +51,7 @@ class SavedOwnersTest {
 
     private Ownership restore(Pin saved, Pin stored) {
         SavedOwners owners = new SavedOwners(sources, saved, NOW);
-        owners.bringBack();
+        owners.bringBack(null, false);
         return owners.addTo(sources.read(PinVersions.of(cid(1), stored)));
     }
 

@@ -23,7 +23,8 @@ enum Step {
     CLOSE_TO_EARLIER_RELEASES("closing it to earlier releases"),
     DELETE_UNUSED_ROWS("deleting the rows that only earlier releases read"),
     CONVERT_LAYOUT_MARKS("converting the marks of its layouts"),
-    INDEX_TRASH("indexing the trash");
+    INDEX_TRASH("indexing the trash"),
+    ADD_DOTS_TO_RECORD_LOG("converting the change log of the cluster records");
 
     /** The numbers below it were the formats of 0.4.0 and earlier releases. */
     static final int FIRST = 7;
@@ -49,6 +50,7 @@ enum Step {
             case DELETE_UNUSED_ROWS -> UnusedRows.delete(rows);
             case CONVERT_LAYOUT_MARKS -> LayoutMarks.convert(rows);
             case INDEX_TRASH -> new TrashIndexing(rows).run();
+            case ADD_DOTS_TO_RECORD_LOG -> RecordLogDots.add(rows);
         }
     }
 }

@@ -53,7 +53,7 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
     /** The kind of share links. A link only keeps content alive, so it never names a pin that has another owner, nor stands in an unpin's way. */
     public static final String LINK = "link";
 
-    /** Stands for the versions of names in a pin of release 986b243, which does not list them. */
+    /** Stands for the versions of names in a pin that has no operator and lists no owner. */
     public static final OwnerId UNLISTED_VERSIONS = new OwnerId("name", "");
 
     private static final String OWNERS = "pinion.owners";
@@ -236,7 +236,7 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
     }
 
     /**
-     * Marks a pin that has other owners than the operator. Release 986b243 derives the same pin from the result, so mixed peers agree.
+     * Marks a pin that has other owners than the operator.
      *
      * @param terms the combined terms of the operator and of the owners that a predicate selects
      * @param queue the queue of a listed owner

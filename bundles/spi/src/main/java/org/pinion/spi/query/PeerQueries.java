@@ -27,10 +27,10 @@ import org.pinion.spi.flow.Cursor;
  *
  * <p>Requests and responses are <em>documents</em> of at most 1 MiB: maps from strings to strings, booleans, numbers, byte
  * arrays, and lists and maps of those. Integers arrive as {@code Long}, other numbers as {@code Double}, and CIDs, peer IDs
- * and instants as their text. A handler ignores keys that it does not know, so that releases can be mixed.
+ * and instants as their text. A handler ignores keys that it does not know, so that a bundle can add optional ones.
  *
  * <p>A failure is a {@link ClusterException}: the one that the handler threw; {@code NOT_SUPPORTED} if the peer has no such
- * handler, as with IPFS Cluster and earlier releases; {@code UNAVAILABLE} if it is unreachable, silent or does not trust this
+ * handler, as with IPFS Cluster; {@code UNAVAILABLE} if it is unreachable, silent or does not trust this
  * peer.
  */
 @ProviderType

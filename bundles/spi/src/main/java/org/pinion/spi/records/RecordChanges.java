@@ -19,7 +19,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A bounded log of the records that were written or deleted on this peer, which a {@link ClusterRecords} may also implement. An entry is
- * written atomically with its change, and listeners are notified before the next write. Imports and earlier releases add no entries, so
+ * written atomically with its change, and listeners are notified before the next write. Imports add no entries, so
  * a sequence number is valid only within the epoch of {@code PinChanges} in which it was read. Thread-safe; blocks on the disk.
  */
 @ProviderType
@@ -29,11 +29,6 @@ public interface RecordChanges {
 
     /** Up to {@code limit} consecutive changes, beginning with a sequence number; empty if the log does not reach back to it. */
     Optional<List<Change>> changesFrom(long sequence, int limit);
-
-    /** Where this peer's records stand among those of all members, for a {@link SavedRecord}; empty under a consensus that needs no such mark. */
-    default Optional<String> logPosition() {
-        return Optional.empty();
-    }
 
     /**
      * Names a changed record.

@@ -17,9 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.consensus.internal.PinWrite;
 
 /**
  * Writes and deletions of records, in any tables, that take effect together or not at all. Immutable.
@@ -27,11 +25,9 @@ import org.pinion.spi.consensus.internal.PinWrite;
  * @param writes 1 to {@link #MAX_WRITES} changes of distinct records, of at most {@link #MAX_BYTES} together
  * @param durability where the commit has to be stored before it is acknowledged
  * @param conditions all of them must hold at the commit; only where {@link RecordQuorum#checksConditions} is true
- * @param pins changes of distinct pins, each on the condition that its pin is as it was read; only where
- *     {@link RecordCommits#carriesPins} is true
  */
-public record RecordCommit(List<Write> writes, Durability durability, List<Condition> conditions, List<PinWrite> pins) {
-    /** The most writes, conditions or pins of one commit. */
+public record RecordCommit(List<Write> writes, Durability durability, List<Condition> conditions) {
+    /** The most writes or conditions of one commit. */
     public static final int MAX_WRITES = 1000;
 
     /** The limit of the tables, keys and values of one commit, in bytes. */
@@ -40,33 +36,30 @@ public record RecordCommit(List<Write> writes, Durability durability, List<Condi
     /**
      * Copies the lists.
      *
-     * @throws IllegalArgumentException if there is no write, a record or a pin occurs twice, or a limit is exceeded
+     * @throws IllegalArgumentException if there is no write, a record occurs twice, or a limit is exceeded
      */
     public RecordCommit {
         writes = List.copyOf(writes);
         conditions = List.copyOf(conditions);
-        pins = List.copyOf(pins);
-        int longest = Math.max(writes.size(), Math.max(conditions.size(), pins.size()));
+        int longest = Math.max(writes.size(), conditions.size());
         long bytes = writes.stream().mapToLong(Write::bytes).sum();
         if (writes.isEmpty() || longest > MAX_WRITES || bytes > MAX_BYTES) {
-            throw new IllegalArgumentException("a commit has " + writes.size() + " writes of " + bytes + " bytes, "
-                    + conditions.size() + " conditions and " + pins.size() + " pins; it needs a write, and may have "
+            throw new IllegalArgumentException("a commit has " + writes.size() + " writes of " + bytes + " bytes and "
+                    + conditions.size() + " conditions; it needs a write, and may have "
                     + MAX_WRITES + " of each and " + MAX_BYTES + " bytes; split it");
         }
-        requireDistinct(writes.stream().map(write -> write.table + "/" + write.key));
-        requireDistinct(pins.stream().map(write -> write.pin().cid().toString()));
-    }
-
-    /** A commit without conditions and pins. */
-    public RecordCommit(List<Write> writes, Durability durability) {
-        this(writes, durability, List.of(), List.of());
-    }
-
-    private static void requireDistinct(Stream<String> names) {
         Set<String> seen = new HashSet<>();
-        names.filter(name -> !seen.add(name)).findFirst().ifPresent(name -> {
-            throw new IllegalArgumentException("a commit changes " + name + " twice; keep only the last change");
-        });
+        for (Write write : writes) {
+            String name = write.table + "/" + write.key;
+            if (!seen.add(name)) {
+                throw new IllegalArgumentException("a commit changes " + name + " twice; keep only the last change");
+            }
+        }
+    }
+
+    /** A commit without conditions. */
+    public RecordCommit(List<Write> writes, Durability durability) {
+        this(writes, durability, List.of());
     }
 
     /** Where a commit is fsynced before it is acknowledged. Under Raft that is always a majority of the members. */

@@ -27,7 +27,7 @@ public interface RecordCommits {
     /**
      * Applies a commit. No peer ever shows a part of it.
      *
-     * @return fails with {@code NOT_SUPPORTED} if this peer cannot write, check the conditions or carry the pins, and with {@code STORAGE} if
+     * @return fails with {@code NOT_SUPPORTED} if this peer cannot write or check the conditions, and with {@code STORAGE} if
      *     its disk is full; nothing was written then. After {@code UNAVAILABLE}, which comes within about 20 s if the required majority does
      *     not respond, the whole commit may still take effect.
      */
@@ -41,9 +41,6 @@ public interface RecordCommits {
      * @return fails with {@code UNAVAILABLE} within about 20 s if no majority responds. Concurrent callers share their requests.
      */
     CompletionStage<RecordReader> barrier();
-
-    /** Whether a commit may have {@linkplain RecordCommit#pins pins}, as it may under Raft. */
-    boolean carriesPins();
 
     /** Whether this peer knows that its own records lack changes of other members. It must then release no content on their evidence. */
     boolean isBehind();

@@ -34,16 +34,6 @@ public interface RecordQuorum {
     /** The number of members of which a majority is needed, including this peer. Peers of IPFS Cluster do not count once they are identified. */
     int voters();
 
-    /** Whether {@link #addIfFirst} is supported: under Raft, and under CRDT with one member. */
+    /** Whether a commit may have {@linkplain RecordCommit#conditions conditions}: under Raft, and under CRDT with one member. */
     boolean checksConditions();
-
-    /**
-     * Adds a record with a new key, if the first key under a prefix in its table is the expected one at the commit.
-     *
-     * @param expectedKey empty to require that there is no key under the prefix
-     * @return true if the record is durable and readable here. False if it was not added, because the first key differs or another change
-     *     under the prefix was being committed; catch up, read and decide again. The stage fails with {@code NOT_SUPPORTED} if conditions
-     *     cannot be checked. After any other failure the record may still be added.
-     */
-    CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey);
 }

@@ -16,6 +16,6 @@ package org.pinion.spi.rpc;
 /**
  * A peer's version.
  *
- * @param version for example {@code 1.1.6+pinion.0.1.0}
+ * @param version for example {@code 1.1.6+pinion.1.2.3}
  */
 public record Version(String version) {}

@@ -36,13 +36,10 @@ public interface PinStorage {
     StorageWatch watch(Cid cid, OwnTerms terms);
 
     /**
-     * Completes once a pin is stored. The stage fails with a {@link org.pinion.spi.ClusterException} that names the peers and their
+     * Completes once a pin meets the terms of one owner. The stage fails with a {@link org.pinion.spi.ClusterException} that names the peers and their
      * reasons when the timeout has passed or the pin {@linkplain StorageStatus#hasFailed has failed}. Cancelling the
      * stage ends the wait.
      */
-    CompletionStage<StorageStatus> whenStored(Cid cid, Duration timeout);
-
-    /** As {@link #whenStored(Cid, Duration)}, for the terms of one owner. A write waits in this way. */
     CompletionStage<StorageStatus> whenStored(Cid cid, OwnTerms terms, Duration timeout);
 
     /** The copies that a success needs unless its user has chosen a minimum: two, or one in a cluster of one member. */

@@ -40,7 +40,7 @@ public interface CopyStore {
      */
     record Receipt(long id, Cid root) {}
 
-    /** Whether a peer, which may be this one, is known to issue receipts. Go peers, release 0.3.0 and peers beside Kubo do not. */
+    /** Whether a peer, which may be this one, is known to issue receipts. Go peers and peers beside Kubo do not. */
     boolean issuesReceipts(PeerId peer);
 
     /**

@@ -13,6 +13,7 @@
  */
 package org.pinion.toolkit.internal;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -36,6 +37,12 @@ public record FounderFile(Path folder, PeerId self) {
         } catch (NoSuchFileException absent) {
             return false;
         }
+    }
+
+    /** Whether an operator has created the file, which is then empty, unlike that of {@code init}. */
+    public boolean isFromOperator() {
+        File file = path().toFile();
+        return file.isFile() && file.length() == 0;
     }
 
     /** Deletes the file durably. */

@@ -85,7 +85,7 @@ public final class GuardFiles {
         return guards;
     }
 
-    /** A peer of an earlier release has rules but no marker. */
+    /** Rules count even before their bundle has stored a marker. */
     private boolean hasDenylist() {
         try {
             return Files.exists(folder.own().resolve(CLUSTER_RULES))

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.pinion.common.BoundedMap;
 import org.pinion.spi.access.internal.CredentialTerms;
-import org.pinion.spi.access.internal.Users;
 import org.pinion.spi.exec.Cancellable;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -74,11 +73,8 @@ public final class RevocationNotices {
         return !received.isEmpty() && received.contains(name(revocation));
     }
 
-    /** Release 0.3.0 knows only the table of tokens and users, and expects its keys as they are. */
     private static String name(CredentialTerms.Revocation revocation) {
-        return revocation.table().equals(Users.REVOCATIONS_TABLE)
-                ? revocation.key()
-                : revocation.table() + ":" + revocation.key();
+        return revocation.table() + ":" + revocation.key();
     }
 
     /** Runs a listener, which must not block, after each new notice, until the result is cancelled. */

@@ -107,14 +107,12 @@ public final class TrashProtocol {
     /** Whether that much is free now. */
     public record Freed(boolean enough) {}
 
-    /** The retention in milliseconds, and the {@code kinds} of claims that this peer lists by their labels; null from a peer of 0.3.0. */
-    public record Info(
-            long retention,
-            @DocumentField(optional = true) @Nullable List<String> kinds) {}
+    /** The retention in milliseconds, and the {@code kinds} of claims that this peer lists by their labels. */
+    public record Info(long retention, List<String> kinds) {}
 
     /**
      * Selects the {@code latest} unpins, or else the CIDs {@code after} one. Pins whose owners are all of
-     * the kinds in {@code withoutKinds} do not count, except at a peer of 0.3.0.
+     * the kinds in {@code withoutKinds} do not count.
      */
     public record Find(
             long now,
@@ -126,7 +124,7 @@ public final class TrashProtocol {
             int limit,
 
             @DocumentField(optional = true) @Nullable Cid after,
-            @DocumentField(optional = true) @Nullable List<String> withoutKinds) {}
+            List<String> withoutKinds) {}
 
     /** The first matches, and whether there are more. */
     public record Matches(List<Match> pins, boolean more) {}

@@ -99,25 +99,14 @@ public final class TrustTables {
     /** Withdraws the trust in a peer until {@link #liftRemovals}. */
     public void distrust(PeerId peer) {
         distrust(peer, "");
-        distrustInPeerRow(peer);
     }
 
-    /** Withdraws the trust with one write. A note that is not empty ends the row's key, where earlier releases ignore it. */
+    /** Withdraws the trust with one write. A note that is not empty ends the row's key. */
     public void distrust(PeerId peer, String note) {
         RemovalState state = history.now();
         removals.put(
                 peer + " " + UUID.randomUUID() + (note.isEmpty() ? "" : " " + note),
                 state == null ? "" : state.acceptedHistory());
-    }
-
-    /** Repeats a distrust in the only row that peers of 0.1.0 read. */
-    public void distrustInPeerRow(PeerId peer) {
-        peers.put(peer.toString(), new TrustRecord(peer, false));
-    }
-
-    /** Whether peers of 0.1.0 distrust a peer. */
-    public boolean isDistrustedInPeerRow(PeerId peer) {
-        return peers.get(peer.toString()).filter(row -> !row.trusted()).isPresent();
     }
 
     /** The notes of the distrusts that have one, by peer. */

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
-import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;
@@ -35,7 +34,6 @@ public final class Commit {
     private final Map<TableRows<?>, List<String>> changedKeys = new LinkedHashMap<>();
     private final Map<TableRows<?>, Runnable> declarations = new HashMap<>();
     private final List<RecordCommit.Condition> conditions = new ArrayList<>();
-    private final List<PinWrite> pins = new ArrayList<>();
 
     Commit(Part<RecordCommits> service) {
         this.service = service;
@@ -71,12 +69,6 @@ public final class Commit {
         return this;
     }
 
-    /** Adds a change of the pin set, where {@link RecordCommits#carriesPins} allows that. */
-    public Commit pin(PinWrite write) {
-        pins.add(write);
-        return this;
-    }
-
     /** The number of its writes, for a caller that has to stay within {@link RecordCommit#MAX_WRITES}. */
     public int size() {
         return writes.size();
@@ -102,7 +94,7 @@ public final class Commit {
 
     /** As {@link #commit} without blocking. The views follow shortly after the stage, whose completions must not block. */
     public CompletionStage<Outcome> commitAsync(Durability durability) {
-        RecordCommit commit = new RecordCommit(List.copyOf(writes.values()), durability, conditions, pins);
+        RecordCommit commit = new RecordCommit(List.copyOf(writes.values()), durability, conditions);
         List<Runnable> recorders = List.copyOf(declarations.values());
         return service.call(commits -> commits.commit(commit)).thenApply(outcome -> {
             if (outcome != Outcome.REJECTED) {

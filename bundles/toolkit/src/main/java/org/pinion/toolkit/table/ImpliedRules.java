@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The declarations that release 0.1.0 left out of its stores and backups. They apply to a table that has no row in
+ * The declarations that are never stored. They apply to a table that has no row in
  * {@link TablePolicies#TABLE}. The list is a data format and never changes: a table declares new rules through {@link Table}.
  */
 final class ImpliedRules {

@@ -27,14 +27,12 @@ import org.pinion.spi.PluginApi;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordCounts;
 import org.pinion.spi.records.RecordListener;
-import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.records.RecordReader;
 import org.pinion.toolkit.job.JobBuilder;
 
@@ -162,18 +160,17 @@ public final class TableRows<R> extends TableReader<R> {
     }
 
     /**
-     * Adds a row with a new key on a condition, as {@link RecordQuorum#addIfFirst} does, and blocks as {@link #put} does. It is not for a table
-     * with a declared policy.
+     * Adds a row with a new key, if the first key under a prefix is the expected one at the commit, and blocks as {@link #put} does. It needs Raft,
+     * or a cluster of one member.
+     *
+     * @param expectedKey empty to require that there is no key under the prefix
+     * @return false if the first key differs, or another change under the prefix was being committed; read and decide again
      */
     public boolean addIfFirst(String key, R row, String prefix, String expectedKey) {
-        if (table.rules != null) {
-            throw new IllegalStateException("the table " + table.name + " has a policy, which only put records");
-        }
-        ClusterRecord added = new ClusterRecord(table.name, key, table.codec.encode(row));
-        return Waits.await(
-                parts.of(RecordQuorum.class).call(quorum -> quorum.addIfFirst(added, prefix, expectedKey)),
-                TIMEOUT,
-                "writing the record " + table.name + "/" + key + ", which may still take effect,");
+        Commit commit = new Commit(parts.of(RecordCommits.class))
+                .put(this, key, row)
+                .requireFirstKey(this, prefix, expectedKey);
+        return commit.commit(RecordCommit.Durability.LOCAL) != RecordCommit.Outcome.REJECTED;
     }
 
     /** As {@link #delete}, under the rules of {@link #putAsync}. */

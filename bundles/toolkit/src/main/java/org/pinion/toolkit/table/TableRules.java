@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a table has declared about its rows. It is stored as words: the policy, and then the exceptions and traits, which release 0.1.0 skips.
+ * What a table has declared about its rows. It is stored as words: the policy, and then the exceptions and traits.
  *
  * <pre>
  * RESTORE [reserve] [key:SUFFIX:restore:true|false]* [value:TEXT:restore:true|false]* [TRAIT]*
@@ -110,7 +110,7 @@ record TableRules(TablePolicy policy, List<RowPolicy> exceptions, List<String> t
         return rules;
     }
 
-    /** A rule that this release cannot read counts as the one that neither deletes nor overwrites a row. */
+    /** An unknown rule counts as the one that neither deletes nor overwrites a row. */
     private static TablePolicy.Restore restore(String name) {
         return Stream.of(TablePolicy.Restore.values())
                 .filter(rule -> rule.name().equalsIgnoreCase(name))

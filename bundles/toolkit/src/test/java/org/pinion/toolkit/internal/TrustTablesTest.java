@@ -49,7 +49,7 @@ class TrustTablesTest {
     }
 
     @Test
-    void aListenerHearsOfTheTrustTheRemovalAndTheFirstEndOfTheAdmission() {
+    void aListenerHearsOfTheRemovalAndTheFirstEndOfTheAdmission() {
         AtomicInteger changes = new AtomicInteger();
         tables.listen(changes::incrementAndGet);
 
@@ -57,6 +57,6 @@ class TrustTablesTest {
         tables.endAdmission("a follower");
         tables.endAdmission("a template");
 
-        assertThat(changes).hasValue(3);
+        assertThat(changes).hasValue(2);
     }
 }

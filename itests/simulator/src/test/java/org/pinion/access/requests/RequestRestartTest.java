@@ -24,14 +24,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.simulator.SimulatedCluster;
-import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
@@ -130,21 +125,5 @@ class RequestRestartTest extends RequestsFixture {
         cluster.run(REVIEWED);
 
         assertThat(a.machine().get(ClusterRecords.class).tables()).doesNotContain("request-ends");
-    }
-
-    @Test
-    void theRemindersOfTheEarlierReleaseAreDeletedWithItsPlaceInTheLogs() {
-        List<byte[]> keys = Stream.of("requests/lreview", "requests/r0000000000000001" + cid(1))
-                .map(key -> key.getBytes(StandardCharsets.UTF_8))
-                .toList();
-        a.stopBundle();
-        Datastore store = a.machine().get(Datastore.class);
-        keys.forEach(key -> store.write(
-                new WriteBatch(Purpose.RECORDS).put(Space.META, key, new byte[0]), Datastore.Durability.LATER));
-
-        a.startBundle();
-        cluster.settle();
-
-        assertThat(keys).noneMatch(key -> store.contains(Space.META, key));
     }
 }

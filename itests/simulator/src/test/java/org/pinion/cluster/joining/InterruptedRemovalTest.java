@@ -17,22 +17,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
-import org.pinion.spi.consensus.internal.TrustRecord;
-import org.pinion.spi.records.ClusterRecords;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.TrustTables;
 
 /** A CRDT member dies after the first write of a removal. */
 class InterruptedRemovalTest {
-    private static final Duration COMPLETION = Duration.ofMinutes(2);
+    private static final Duration A_WHILE = Duration.ofMinutes(2);
 
     @AutoClose
     private final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1);
@@ -49,7 +46,6 @@ class InterruptedRemovalTest {
         cluster.settle();
         assertThat(member.isUp()).isFalse();
         member.start();
-        assertThat(row(0, "removed-members")).isEmpty();
         cluster.run(SimulatedCluster.PING.multipliedBy(3));
     }
 
@@ -61,12 +57,6 @@ class InterruptedRemovalTest {
                 killAfterTheDistrust(member);
             }
         });
-    }
-
-    private Optional<?> row(int at, String table) {
-        return cluster.peer(at)
-                .get(ClusterRecords.class)
-                .get(table, cluster.peer(2).id.toString());
     }
 
     private void assertRole(MemberState.Role role) {
@@ -81,23 +71,18 @@ class InterruptedRemovalTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theRemovalIsInForceAndTheRowsForEarlierReleasesFollow(boolean trustsEverybody) {
+    void theRemovalIsInForce(boolean trustsEverybody) {
         crashDuringARemoval(trustsEverybody);
-        assertRole(MemberState.Role.REMOVED);
-        assertThat(row(1, "removed-members")).isEmpty();
 
-        cluster.run(COMPLETION);
-        assertThat(row(1, "removed-members")).isPresent();
-        assertThat(TrustRecord.readAll(cluster.peer(1).get(ClusterRecords.class).scan(TrustRecord.TABLE, "")))
-                .containsEntry(cluster.peer(2).id, false);
+        assertRole(MemberState.Role.REMOVED);
     }
 
     @Test
-    void aMemberThatHasMissedTheLiftingDoesNotCompleteTheRemoval() {
+    void aMemberThatHasMissedTheLiftingDoesNotRepeatTheRemoval() {
         crashDuringARemoval(false);
         cluster.partition(0);
         new TrustTables(cluster.peer(1).process().parts).liftRemovals(cluster.peer(2).id);
-        cluster.run(COMPLETION);
+        cluster.run(A_WHILE);
         cluster.partition();
         cluster.settle();
 
@@ -108,10 +93,9 @@ class InterruptedRemovalTest {
     void whereEverybodyIsTrustedThePeerReturnsButItsDistrustStaysRecorded() {
         crashDuringARemoval(true);
         cluster.peer(2).start();
-        cluster.run(COMPLETION);
+        cluster.run(A_WHILE);
 
         assertRole(MemberState.Role.MEMBER);
-        assertThat(row(1, "removed-members")).isEmpty();
         assertThat(new TrustTables(cluster.peer(1).process().parts).of(cluster.peer(2).id))
                 .contains(false);
     }

@@ -109,7 +109,7 @@ class PrivacyTest {
 
         assertAll(Privacy.PRIVATE);
         assertThat(a.get(PolicySettings.class).entries().get("cluster.private").values())
-                .as("the row that members of release 0.2.0 follow")
+                .as("the row of the policy")
                 .containsEntry("private", "true");
     }
 

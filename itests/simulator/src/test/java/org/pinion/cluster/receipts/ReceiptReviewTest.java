@@ -45,6 +45,7 @@ import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommits;
+import org.pinion.spi.stored.OwnTerms;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.internal.CopyStore;
 import org.pinion.toolkit.internal.CopyStore.Receipt;
@@ -287,8 +288,9 @@ class ReceiptReviewTest {
         commit();
         pinOn(holder);
         settleCommitted();
-        var wait =
-                third.get(PinStorage.class).whenStored(X, Duration.ofMinutes(5)).toCompletableFuture();
+        var wait = third.get(PinStorage.class)
+                .whenStored(X, OwnTerms.SHARED, Duration.ofMinutes(5))
+                .toCompletableFuture();
 
         assertThat(staysFor(Duration.ofMinutes(1))).isTrue();
         assertThat(statuses(third)).doesNotContain(TrackerStatus.PINNED);

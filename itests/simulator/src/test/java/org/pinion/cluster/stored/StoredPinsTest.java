@@ -46,6 +46,7 @@ import org.pinion.spi.pintracker.internal.StatusListener;
 import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.QueryHandler;
+import org.pinion.spi.stored.OwnTerms;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.internal.Members;
@@ -89,11 +90,13 @@ class StoredPinsTest {
     }
 
     private CompletableFuture<StorageStatus> stored() {
-        return peer(0).get(PinStorage.class).whenStored(CID, LIMIT).toCompletableFuture();
+        return peer(0).get(PinStorage.class)
+                .whenStored(CID, OwnTerms.SHARED, LIMIT)
+                .toCompletableFuture();
     }
 
     private StorageStatus storedWithin(int seconds) {
-        return await(peer(0).get(PinStorage.class).whenStored(CID, Duration.ofSeconds(seconds)));
+        return await(peer(0).get(PinStorage.class).whenStored(CID, OwnTerms.SHARED, Duration.ofSeconds(seconds)));
     }
 
     private CompletableFuture<StorageStatus> stillWaitingAfter(int seconds) {

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.consensus.swap.SwapCluster.other;
 import static org.pinion.itests.simulator.SimulatedCluster.await;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -153,8 +154,7 @@ class ConsensusSwapTest {
             cluster.peer(2).start();
             cluster.settle();
             assertThatThrownBy(() -> swap.swapTo(Mode.RAFT))
-                    .hasMessageContaining(
-                            "peer2: it runs IPFS Cluster or a release of Pinion before 0.4.0; upgrade it");
+                    .hasMessageContaining("peer2: it runs IPFS Cluster, or its bundle");
 
             cluster.peer(2).follower = true;
             cluster.peer(2).start();
@@ -167,8 +167,13 @@ class ConsensusSwapTest {
     @Test
     void aRaftMemberWhoseRemovalWasInterruptedIsNamed() {
         try (SwapCluster swap = new SwapCluster(Mode.RAFT, 9, 3)) {
-            await(new TrustRecord(swap.cluster.peer(2).id, false)
-                    .writeTo(swap.cluster.peer(0).get(ClusterRecords.class)));
+            await(swap.cluster
+                    .peer(0)
+                    .get(ClusterRecords.class)
+                    .put(
+                            TrustRecord.TABLE,
+                            swap.cluster.peer(2).id.toString(),
+                            "distrusted".getBytes(StandardCharsets.UTF_8)));
 
             assertThatThrownBy(() -> swap.swapTo(Mode.CRDT))
                     .hasMessageContaining("peer2 is distrusted by the cluster records");

@@ -28,6 +28,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.stored.OwnTerms;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.internal.MemberState;
@@ -67,11 +68,13 @@ final class RandomWaits {
         Instant began = cluster.now();
         SimulatedProcess process = peer.process();
         process.schedule(Duration.ZERO, () -> {
-            var unused = peer.get(PinStorage.class).whenStored(cid, TIMEOUT).thenAccept(status -> {
-                if (process.isAlive()) {
-                    succeeded(peer, cid, began, status);
-                }
-            });
+            var unused = peer.get(PinStorage.class)
+                    .whenStored(cid, OwnTerms.SHARED, TIMEOUT)
+                    .thenAccept(status -> {
+                        if (process.isAlive()) {
+                            succeeded(peer, cid, began, status);
+                        }
+                    });
         });
     }
 

@@ -248,11 +248,6 @@ abstract class SimulatedConsensus extends StoredRecords
     }
 
     @Override
-    public boolean carriesPins() {
-        return false;
-    }
-
-    @Override
     public boolean isBehind() {
         return !isCaughtUp();
     }

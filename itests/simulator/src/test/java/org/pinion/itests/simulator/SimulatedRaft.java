@@ -22,10 +22,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.EntryChanges;
+import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
+import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RecordName;
 import org.pinion.consensus.raft.membership.RaftTrust;
 import org.pinion.consensus.raft.reads.RecordReads;
@@ -78,51 +82,59 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     @Override
     CompletionStage<Void> log(Cid cid, Pin pin) {
         PinCommand change = new PinCommand(cid, pin == null ? null : codec.encode(pin));
-        return shown(append(new EntryChanges(List.of(change), List.of()).encode()));
+        return shown(append(LogCommand.encode(List.of(change))));
     }
 
     @Override
     CompletionStage<Boolean> log(PinWrite write) {
-        ConditionalCommit request =
-                new ConditionalCommit(List.of(), List.of(ConditionalCommand.of(write, codec)), List.of());
-        return commitIfUnchanged(request, true);
+        requireQuorum();
+        ConditionalCommand request = ConditionalCommand.of(write, codec);
+        SimulatedRaftReplica leader = replica.mostAdvanced();
+        Set<Cid> changing = new HashSet<>();
+        unappliedAt(leader).forEach(entry -> entry.pins().forEach(change -> changing.add(change.cid())));
+        return commitIf(
+                ConditionalCommand.check(List.of(request), leader.storage, changing)
+                        .get(0),
+                request.change(),
+                true);
     }
 
     @Override
     CompletionStage<Outcome> log(RecordCommit commit) {
-        ConditionalCommit request = ConditionalCommit.of(commit, codec);
-        replica.records.checkSpace(request.records(), request.writesPin());
-        return commitIfUnchanged(request, commit.durability() == RecordCommit.Durability.LOCAL)
+        ConditionalCommit request = new ConditionalCommit(commit.conditions(), RecordChange.of(commit));
+        replica.records.checkSpace(request.records());
+        requireQuorum();
+        boolean local = commit.durability() == RecordCommit.Durability.LOCAL;
+        return commitIf(
+                        request.conditions().isEmpty() || holdsAtLeader(request),
+                        new RecordCommand(request.records(), local, false),
+                        local)
                 .thenApply(accepted -> accepted ? Outcome.STORED_AT_MAJORITY : Outcome.REJECTED);
     }
 
-    private CompletionStage<Boolean> commitIfUnchanged(ConditionalCommit request, boolean local) {
-        requireQuorum();
-        if (!holdsAtLeader(request)) {
+    private CompletionStage<Boolean> commitIf(boolean holds, LogCommand change, boolean local) {
+        if (!holds) {
             long index = lastIndex();
             return (local ? applied(index, APPLY_TIMEOUT) : readable(index)).thenApply(done -> false);
         }
-        long index = append(request.entry().encode());
+        long index = append(LogCommand.encode(List.of(change)));
         return (local ? shown(index) : readable(index)).thenApply(done -> true);
     }
 
     /** The member that has applied the most plays the leader. */
     private boolean holdsAtLeader(ConditionalCommit request) {
-        if (request.conditions().isEmpty() && request.pins().isEmpty()) {
-            return true;
-        }
         SimulatedRaftReplica leader = replica.mostAdvanced();
-        List<RecordName> records = new ArrayList<>();
-        Set<Cid> pins = new HashSet<>();
-        for (long index = leader.appliedIndex() + 1; index <= lastIndex(); index++) {
-            ByteBuffer data = cluster.pinLog.entry(index);
-            if (data.hasRemaining()) {
-                EntryChanges entry = EntryChanges.decode(data);
-                entry.records().forEach(change -> records.add(RecordName.of(change)));
-                entry.pins().forEach(change -> pins.add(change.cid()));
-            }
-        }
-        return request.holdsForRecords(leader.storage.store(), records) && request.holdsForPins(leader.storage, pins);
+        List<RecordName> changing = new ArrayList<>();
+        unappliedAt(leader).forEach(entry -> entry.records().forEach(change -> changing.add(RecordName.of(change))));
+        return request.holds(leader.storage.store(), changing);
+    }
+
+    private List<EntryChanges> unappliedAt(SimulatedRaftReplica leader) {
+        return LongStream.rangeClosed(leader.appliedIndex() + 1, lastIndex())
+                .mapToObj(cluster.pinLog::entry)
+                .filter(ByteBuffer::hasRemaining)
+                .map(EntryChanges::decode)
+                .toList();
     }
 
     private void requireQuorum() {
@@ -201,11 +213,6 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
     }
 
     @Override
-    public boolean carriesPins() {
-        return true;
-    }
-
-    @Override
     public boolean isBehind() {
         return !isCaughtUp() || replica.isBehind();
     }
@@ -242,15 +249,21 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
 
     @Override
     public CompletionStage<Void> addPeer(PeerId added) {
-        if (!peers().contains(added)) {
-            try {
-                leader().map(id -> (SimulatedRaft) cluster.peer(id).process().consensus)
-                        .orElse(this)
-                        .requireTrusted(added);
-            } catch (ClusterException refused) {
-                return CompletableFuture.failedFuture(refused);
-            }
+        if (peers().contains(added)) {
+            return add(added);
         }
+        SimulatedRaft leader = leader().map(
+                        id -> (SimulatedRaft) cluster.peer(id).process().consensus)
+                .orElse(this);
+        // A real leader has applied a write, such as an admission, before its writer goes on.
+        return awaitAtMost(leader.replica.progress.applied(lastIndex()), APPLY_TIMEOUT)
+                .thenCompose(applied -> {
+                    leader.requireTrusted(added);
+                    return add(added);
+                });
+    }
+
+    private CompletionStage<Void> add(PeerId added) {
         cluster.removed.remove(added);
         return brieflyAwait(append(new byte[0]));
     }

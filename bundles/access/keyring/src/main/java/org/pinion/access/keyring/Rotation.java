@@ -178,7 +178,7 @@ final class Rotation {
 
     private static String describe(PeerOutcome<?> failure) {
         return failure.kind() == PeerOutcome.Kind.UNSUPPORTED
-                ? "it cannot rotate its secret while it runs: it is a peer of IPFS Cluster or of an earlier release"
+                ? "it cannot rotate its secret while it runs: it is a peer of IPFS Cluster, or lacks the feature pinion-access-keyring"
                 : failure.error();
     }
 

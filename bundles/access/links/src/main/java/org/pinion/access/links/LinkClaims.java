@@ -225,7 +225,7 @@ final class LinkClaims {
         }
     }
 
-    /** Ends a link whose source is gone. The revocation also holds at peers of release 0.3.0, and through every restore. */
+    /** Ends a link whose source is gone. The revocation holds through every restore. */
     void endWithSource(LinkSource source) {
         if (links.rows()
                 .get(source.link())

@@ -174,7 +174,7 @@ final class LinkOrigins {
                 .findFirst();
     }
 
-    /** Release 0.3.0 records no reason for the end of an object. Whether that was a deletion shows in what its label has afterwards. */
+    /** Whether an end with an unknown reason was a deletion shows in what its label has afterwards. */
     private static boolean isRemoval(Claim claim) {
         ClaimEnd end = claim.end();
         return end != null && end.reason() != ClaimEnd.Reason.REPLACED && end.reason() != ClaimEnd.Reason.UNKNOWN;

@@ -47,7 +47,7 @@ record LinkSource(
         @DocumentField(optional = true) boolean released,
         @DocumentField(optional = true) boolean ended) {
 
-    /** A link whose row is unreadable is treated like one of release 0.3.0, and gets a new row. */
+    /** A link whose row is unreadable or missing gets a new one. */
     static final Table<LinkSource> TABLE = Table.of("link-sources", RowCodec.json(LinkSource.class))
             .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false))
             .skipUnreadable();

@@ -91,7 +91,7 @@ final class RequestJobs implements StatusListener {
 
     /** Indexes the requests, and follows their changes. */
     void start() {
-        // An earlier release writes an end, and may crash before it deletes the request.
+        // A concurrent write or a restore can leave a request beside its end.
         records.listen(this::requestChanged, indexer::orderLost, onOwnersChanged);
         indexer.onMissedChanges(indexing::wake);
         indexing.wake();
@@ -133,10 +133,6 @@ final class RequestJobs implements StatusListener {
             // The jobs for sizes find the pins that were completed during the comparison.
             statuses.update();
             recovery.wake();
-            boolean hasReminders = true;
-            while (hasReminders && !run.isStopping()) {
-                hasReminders = services.rows().dropReminders();
-            }
         }
         indexer.applyAndCheckpoint();
         if (!indexer.hasRequests()) {

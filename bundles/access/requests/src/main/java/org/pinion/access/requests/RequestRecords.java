@@ -300,7 +300,7 @@ final class RequestRecords {
         return ends.entries(endPrefix(cid), endKey(cid, fromVersion)).map(Map.Entry::getValue);
     }
 
-    /** As {@link #of(Cid)}, and deletes the records of ended requests that a concurrent write or an earlier release has left. */
+    /** As {@link #of(Cid)}, and deletes the records of ended requests that a concurrent write or a restore has left. */
     List<Request> tidy(Cid cid) {
         List<CompletionStage<Void>> deletions = new ArrayList<>();
         List<Request> found = scan(Request.prefix(cid), key -> {

@@ -14,7 +14,6 @@
 package org.pinion.access.requests;
 
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -30,7 +29,6 @@ import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
@@ -78,13 +76,6 @@ final class RequestRows {
             ColumnCodec.EMPTY,
             "a user's requests by CID");
 
-    private static final Column<String, byte[]> BY_EXPIRY = Column.derived(
-            Space.META,
-            "requests/e",
-            ColumnCodec.TEXT.describedAs("the second in hex, key"),
-            ColumnCodec.EMPTY,
-            "only written: after a rollback, 0.3.0 expires no request without it");
-
     private static final Column<String, byte[]> CONCURRENT = Column.derived(
             Space.META,
             "requests/d",
@@ -105,16 +96,6 @@ final class RequestRows {
             ColumnCodec.TEXT.describedAs("user"),
             ColumnCodec.BYTES.describedAs("4 u64, as in Usage"),
             "the sum of the usages of a user's requests");
-
-    private static final Column<String, byte[]> FORMER_REMINDERS = Column.derived(
-            Space.META,
-            "requests/r",
-            ColumnCodec.TEXT.describedAs("time, CID"),
-            ColumnCodec.BYTES,
-            "the reminders of 0.3.0, which are only deleted");
-
-    private static final SingleRow<byte[]> FORMER_PLACE = SingleRow.derived(
-            Space.META, "requests/lreview", ColumnCodec.BYTES, "the place of 0.3.0's review, which is only deleted");
 
     /** A user's further CIDs with concurrent requests count once for each request. */
     private static final int MAX_CONCURRENT = 1_000;
@@ -211,17 +192,6 @@ final class RequestRows {
         return request == null ? null : new Listed(request, position);
     }
 
-    /** Deletes a page of the reminders of release 0.3.0, and returns whether there were any. Without its place, that release makes them again. */
-    boolean dropReminders() {
-        List<Datastore.Row> page = FORMER_REMINDERS.rows(store.get()).take(PAGE);
-        if (!page.isEmpty()) {
-            WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM).delete(FORMER_PLACE);
-            page.forEach(row -> batch.delete(Space.META, row.key()));
-            write(batch, Map.of());
-        }
-        return !page.isEmpty();
-    }
-
     /** What {@link #write} has stored. */
     Usage sum(String user) {
         return Usage.decode(SUMS.get(store.get(), user));
@@ -297,10 +267,6 @@ final class RequestRows {
     private static List<byte[]> emptyRows(Request request, String key) {
         String ofUser = request.user() + "\0" + key;
         List<byte[]> keys = new ArrayList<>(List.of(BY_USER.key(ofUser)));
-        Instant end = request.pin().options().expireAt();
-        if (end != null) {
-            keys.add(BY_EXPIRY.key(hex(end.getEpochSecond()) + key));
-        }
 
         if (!request.isVisible() || request.size() == Request.UNCHECKED) {
             keys.add(UNDECIDED.key(ofUser));

@@ -142,7 +142,7 @@ record Token(
                 creator == null ? Creator.OPERATOR : Creator.decode(creator));
     }
 
-    /** An earlier release would accept a derived token after its parent's revocation, so it must not find the hash. */
+    /** A derived token has its hash in a field of its own, so that it is invalid if its record loses the parent. */
     private static String hashField(@Nullable String parent) {
         return parent == null ? "sha256" : "derived_sha256";
     }

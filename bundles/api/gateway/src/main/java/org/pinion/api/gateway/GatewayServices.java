@@ -13,6 +13,7 @@
  */
 package org.pinion.api.gateway;
 
+import java.util.List;
 import java.util.function.Function;
 import org.pinion.api.common.ClusterReads;
 import org.pinion.api.common.EmbeddedNode;
@@ -47,7 +48,7 @@ record GatewayServices(
                 parts.of(NodeRetrieval.class),
                 parts.of(ClusterReads.class),
                 parts.of(PinState.class),
-                block -> PinSearchQuery.find(parts, new PinSearchQuery.Wanted(block, null), true),
+                block -> PinSearchQuery.find(parts, new PinSearchQuery.Wanted(block, List.of()), true),
                 new Queries(parts),
                 parts.of(PeerNames.class),
                 parts.of(NameResolver.class),

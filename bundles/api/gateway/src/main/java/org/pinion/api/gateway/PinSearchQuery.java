@@ -15,7 +15,6 @@ package org.pinion.api.gateway;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -57,14 +56,10 @@ public final class PinSearchQuery implements AutoCloseable {
     private final Parts parts;
 
     /** The pins in {@code except} do not count, because the caller does not have them. */
-    record Wanted(
-            Cid cid,
-            @DocumentField(optional = true) @Nullable List<Cid> except) {}
+    record Wanted(Cid cid, List<Cid> except) {}
 
-    /** The root of a pin, or that no pin of the peer contains the block. With neither, the peer cannot tell. */
-    record Found(
-            @DocumentField(optional = true) @Nullable Cid pin,
-            @DocumentField(optional = true) boolean absent) {
+    /** The root of a pin, or that no pin of the peer contains the block, or neither if the peer cannot tell. */
+    record Found(@DocumentField(optional = true) @Nullable Cid pin, boolean absent) {
         static final Found ABSENT = new Found(null, true);
         static final Found UNKNOWN = new Found(null, false);
     }
@@ -85,7 +80,6 @@ public final class PinSearchQuery implements AutoCloseable {
     /** Looks a block up on this peer. Only this peer's own gateway serves its local pins. */
     static Found find(Parts parts, Wanted wanted, boolean withLocalPins) {
         Cid block = wanted.cid();
-        List<Cid> except = Objects.requireNonNullElse(wanted.except(), List.of());
         try {
             NodeRetrieval node = parts.of(NodeRetrieval.class).now();
             if (node == null) {
@@ -101,7 +95,7 @@ public final class PinSearchQuery implements AutoCloseable {
                                             .get(root)
                                             .filter(PinnedContent::isRecursive)
                                             .isPresent());
-            return node.findPin(block, isServed.and(root -> !except.contains(root)), LIMIT)
+            return node.findPin(block, isServed.and(root -> !wanted.except().contains(root)), LIMIT)
                     .map(root -> new Found(root, false))
                     .orElse(Found.ABSENT);
         } catch (ClusterException unknown) {

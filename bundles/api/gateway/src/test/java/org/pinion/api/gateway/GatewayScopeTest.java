@@ -109,7 +109,7 @@ class GatewayScopeTest implements PeerQueries, PeerNames {
         services.put(
                 IpfsConnector.class, NODE.services().part(IpfsConnector.class).get());
         PinSearchQuery.Wanted wanted =
-                new PinSearchQuery.Wanted(stored ? block : Cid.parse(RunningNode.NOBODY_HAS), null);
+                new PinSearchQuery.Wanted(stored ? block : Cid.parse(RunningNode.NOBODY_HAS), List.of());
 
         try (Parts parts = new Parts(services.context())) {
             assertThat(PinSearchQuery.find(parts, wanted, false))

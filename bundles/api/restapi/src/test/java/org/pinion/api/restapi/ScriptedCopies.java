@@ -76,11 +76,6 @@ final class ScriptedCopies implements PinStorage {
     }
 
     @Override
-    public CompletionStage<StorageStatus> whenStored(Cid cid, Duration timeout) {
-        return whenStored(cid, OwnTerms.SHARED, timeout);
-    }
-
-    @Override
     public CompletionStage<StorageStatus> whenStored(Cid cid, OwnTerms terms, Duration timeout) {
         throw new AssertionError("a route has to watch, so that it can keep its connection alive");
     }

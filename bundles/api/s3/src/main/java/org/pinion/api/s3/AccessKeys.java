@@ -249,7 +249,7 @@ public final class AccessKeys implements SealedValues {
         return HexFormat.of().formatHex(bytes);
     }
 
-    /** Release 0.3.0 would accept a key after the end of its parent, so it must be unable to open the secret of such a key. */
+    /** The secret of a derived key does not open if its record loses the parent. */
     private static String purpose(String id, @Nullable Parent parent) {
         return TABLE + "/" + id + (parent == null ? "" : "/derived");
     }

@@ -136,9 +136,7 @@ final class ExportedRecords {
                         + result.leftOut());
         result.tableLines().forEach(line -> note(call, line));
         if (!dryRun
-                && Stream.ofNullable(result.tables())
-                        .flatMap(List::stream)
-                        .anyMatch(table -> table.table().equals("tokens") && table.added() > 0)) {
+                && result.tables().stream().anyMatch(table -> table.table().equals("tokens") && table.added() > 0)) {
             note(
                     call,
                     "the imported tokens are in force; if the API was open, it now needs one of them in CLUSTER_TOKEN");

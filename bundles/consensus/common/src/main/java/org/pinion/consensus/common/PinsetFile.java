@@ -31,8 +31,7 @@ import org.pinion.spi.state.internal.PinCodec;
  * | "pinion raft 2\n" | the same | u32 n | n bytes of a {@link RecordChange} | ... | u32 0 |
  * </pre>
  *
- * Version 2 adds the cluster records, sorted by name. It is written only where records are in use, because earlier releases
- * cannot read it.
+ * Version 2 adds the cluster records, sorted by name. A file without records has version 1.
  */
 public final class PinsetFile {
 
@@ -46,12 +45,7 @@ public final class PinsetFile {
 
     /** Writes the pins and any records of a datastore, and flushes {@code target}. Blocks on the disk; any thread. */
     public static void write(Datastore store, PinCodec codec, OutputStream target) throws IOException {
-        write(store, codec, !RecordRows.isEmpty(store), target);
-    }
-
-    /** As {@link #write(Datastore, PinCodec, OutputStream)}, in version 2 or without the records. */
-    public static void write(Datastore store, PinCodec codec, boolean withRecords, OutputStream target)
-            throws IOException {
+        boolean withRecords = !RecordRows.isEmpty(store);
         DataOutputStream out = new DataOutputStream(target);
         out.writeBytes(withRecords ? HEAD_WITH_RECORDS : HEAD);
         try (Cursor<Row> rows = store.scan(Space.PINS, new byte[0], null)) {

@@ -127,12 +127,6 @@ public final class RecordCounters {
         }
     }
 
-    /** Whether the rows of a table may be written only through {@link #write}. */
-    public boolean isCounted(Datastore store, String table) {
-        return current(store).stream()
-                .anyMatch(declared -> declared.counter.table().equals(table));
-    }
-
     private static void stageChanges(
             Datastore store, WriteBatch batch, List<Declaration> declared, List<RecordChange> changes) {
         Map<List<String>, Optional<byte[]>> staged = new HashMap<>();
@@ -256,7 +250,7 @@ public final class RecordCounters {
         store.write(batch, Datastore.Durability.LATER);
     }
 
-    /** The valid declarations. There are none once the journal has moved on without the counts, as it does under release 0.3.0. */
+    /** The valid declarations. There are none once the journal has moved on without the counts, as after a damaged row. */
     private List<Declaration> current(Datastore store) {
         try {
             byte[] row = DECLARED.get(store);

@@ -50,13 +50,6 @@ public final class RecordRows {
             ColumnCodec.BYTES.describedAs("u64 epoch and u64 last sequence number of each run"),
             "exists while the CRDT's change log lists every record");
 
-    /** The same row for the change log of release 0.3.0 and earlier. */
-    public static final SingleRow<byte[]> FORMER_CHANGE_LOG_MARK = SingleRow.derived(
-            Space.META,
-            "consensus/crdt/records/epochs",
-            ColumnCodec.BYTES.describedAs("as in runs"),
-            "the same for the change log of 0.3.0 and earlier");
-
     private static final SingleRow<byte[]> IMPORT_POSITION = SingleRow.source(
             Space.META,
             "consensus/crdt/records-imported",
@@ -205,7 +198,7 @@ public final class RecordRows {
 
     /** The CRDT then builds its change log anew, and forgets which records it has had. */
     private static void stageLogInvalidation(WriteBatch batch) {
-        batch.delete(CHANGE_LOG_MARK).delete(FORMER_CHANGE_LOG_MARK);
+        batch.delete(CHANGE_LOG_MARK);
     }
 
     /**
@@ -214,7 +207,7 @@ public final class RecordRows {
      */
     public static Optional<String> logPosition(Datastore store) {
         try {
-            return Stream.of(FORMER_CHANGE_LOG_MARK, CHANGE_LOG_MARK, IMPORT_POSITION)
+            return Stream.of(CHANGE_LOG_MARK, IMPORT_POSITION)
                     .map(mark -> mark.get(store))
                     .filter(row -> row != null && row.length >= POSITION_BYTES)
                     .findFirst()

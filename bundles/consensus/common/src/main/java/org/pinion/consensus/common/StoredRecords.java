@@ -67,7 +67,7 @@ public abstract class StoredRecords
         return null;
     }
 
-    /** Applies a commit whose conditions and pins this consensus supports, as {@link #commit} specifies. It must not block. */
+    /** Applies a commit whose conditions this consensus supports, as {@link #commit} specifies. It must not block. */
     protected abstract CompletionStage<RecordCommit.Outcome> submit(RecordCommit commit);
 
     @Override
@@ -83,16 +83,6 @@ public abstract class StoredRecords
     private CompletionStage<Void> write(RecordCommit.Write write) {
         return commit(new RecordCommit(List.of(write), RecordCommit.Durability.LOCAL))
                 .thenAccept(stored -> {});
-    }
-
-    @Override
-    public final CompletionStage<Boolean> addIfFirst(ClusterRecord record, String prefix, String expectedKey) {
-        return commit(new RecordCommit(
-                        List.of(new RecordCommit.Write(record.table(), record.key(), record.value())),
-                        RecordCommit.Durability.LOCAL,
-                        List.of(new RecordCommit.Condition(record.table(), prefix, expectedKey)),
-                        List.of()))
-                .thenApply(outcome -> outcome != RecordCommit.Outcome.REJECTED);
     }
 
     @Override
@@ -127,9 +117,7 @@ public abstract class StoredRecords
             return Optional.of(
                     "a CRDT cluster of several members cannot check the condition of a write; change to Raft with \"ipfs-cluster-ctl peers swap consensus raft\"");
         }
-        return commit.pins().isEmpty() || carriesPins()
-                ? Optional.empty()
-                : Optional.of("a commit can carry pins only under Raft; write the pins separately");
+        return Optional.empty();
     }
 
     @Override
@@ -191,10 +179,5 @@ public abstract class StoredRecords
     @Override
     public final Optional<List<RecordChanges.Change>> changesFrom(long sequence, int limit) {
         return new RecordJournal(store()).changesFrom(sequence, limit);
-    }
-
-    @Override
-    public final Optional<String> logPosition() {
-        return RecordRows.logPosition(store());
     }
 }

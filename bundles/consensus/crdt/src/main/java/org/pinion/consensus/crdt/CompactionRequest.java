@@ -98,7 +98,7 @@ final class CompactionRequest {
                         other, "is unreachable, so it is not known whether it needs the whole history"));
             } else if (!protocols.contains(SnapshotRows.PROTOCOL)) {
                 needs.add(new HistoryReport.Need(
-                        other, "runs IPFS Cluster or an older Pinion, which read the whole history when they join"));
+                        other, "runs IPFS Cluster, which reads the whole history when it joins"));
             }
         }
         return needs;

@@ -38,7 +38,7 @@ final class HistoryReaders {
             .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, false));
     private static final int MAX_PEERS = 4096;
 
-    /** Keys of a ping that only releases with snapshots send. */
+    /** Keys of a ping that only Pinion sends. */
     private static final List<String> OWN_KEYS = List.of("\"role\":", "\"run\":");
 
     private final TableRows<byte[]> rows;

@@ -13,7 +13,6 @@
  */
 package org.pinion.consensus.raft;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +61,6 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.internal.ClusterConfig;
-import org.pinion.spi.config.internal.JoinSettings;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.Membership;
 import org.pinion.spi.consensus.PinsetListener;
@@ -95,6 +93,7 @@ import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.state.PinStateWriter;
 import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.internal.FounderFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -196,10 +195,8 @@ public final class RaftConsensus extends StoredRecords
         folder = settings.folderIn(peerFolder);
         newStore = Boolean.parseBoolean(context.getProperty("pinion.new.store"));
         member = new RaftMemberMark(peerFolder);
-        // The operator's file is empty, unlike that of init. It is deleted as soon as this service is registered.
-        File founder =
-                peerFolder.resolve("pinion").resolve(JoinSettings.FOUNDER_FILE).toFile();
-        mayFound = founder.isFile() && founder.length() == 0;
+        // The file is deleted as soon as this service is registered.
+        mayFound = new FounderFile(peerFolder.resolve("pinion"), self).isFromOperator();
         bootstrap = new BootstrapJoin(host, self);
         failures = new StartFailures(folder, executors.clock());
         lane = executors.lane("consensus.raft.component", 1024);
@@ -399,11 +396,6 @@ public final class RaftConsensus extends StoredRecords
     public CompletionStage<RecordReader> barrier() {
         RecordReader local = RecordReader.of(this);
         return gate.readBarrier(local, () -> withNode(running -> running.reads().barrier(local)));
-    }
-
-    @Override
-    public boolean carriesPins() {
-        return node != null;
     }
 
     @Override

@@ -165,11 +165,11 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         members = new MemberManager(self, engine, transport, forwarder, context.trust(), settings, executors);
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
         Duration timeout = settings.networkTimeout();
-        LeaderRecordWrites leaderRecords = new LeaderRecordWrites(engine, storage.store(), leaderWrites, timeout);
+        LeaderRecordWrites leaderRecords = new LeaderRecordWrites(engine, storage.store(), timeout);
         reads = new RecordReads(self, engine, machine, transport, notices, storage.store());
         conditionalCommits = new CommitQueue(
                 lane, group -> checkAtLeader(group, leaderRecords, timeout), executors::nanoTime, timeout);
-        commits = new CommitSender(engine, recordWrites, conditionalCommits, storage, records, reads, timeout);
+        commits = new CommitSender(engine, recordWrites, conditionalCommits, records, reads, timeout);
         requests = new RaftRequestHandler(
                 engine, rpc, leaderWrites, leaderRecords, members, votes, reads, notices, storage.pins());
         transport.serve(

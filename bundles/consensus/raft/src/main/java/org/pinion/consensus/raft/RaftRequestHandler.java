@@ -28,7 +28,6 @@ import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.VoteGate;
 import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
-import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
@@ -108,14 +107,9 @@ final class RaftRequestHandler {
             case READ_RECORDS -> CompletableFuture.completedFuture(reads.serve(content));
             case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
-            case STATUS -> {
-                MemberStatus status = engine.view();
-                if (content.length == Long.BYTES && ByteBuffer.wrap(content).getLong() < status.committed()) {
-                    notifyCommit.run();
-                }
-                yield CompletableFuture.completedFuture(
-                        status.withPins(pins.size()).encode());
-            }
+            case STATUS ->
+                CompletableFuture.completedFuture(
+                        engine.view().withPins(pins.size()).encode());
             case VOTE -> {
                 votes.requireVoter();
                 yield engine.handle(sender, type, content);

@@ -48,9 +48,7 @@ class RaftCommitCostTest {
             Await.until(
                     "commits can be written",
                     TestPins.PATIENCE,
-                    () -> peer.consensus().carriesPins()
-                            ? peer.consensus().unavailable().orElse("")
-                            : "not yet",
+                    () -> peer.consensus().unavailable().orElse(""),
                     () -> "");
         }
         return peers;
@@ -61,8 +59,7 @@ class RaftCommitCostTest {
                 .commit(new RecordCommit(
                         List.of(new Write("t", key + "/" + value, new byte[1])),
                         Durability.MAJORITY,
-                        List.of(new Condition("t", key + "/", "")),
-                        List.of()))
+                        List.of(new Condition("t", key + "/", ""))))
                 .toCompletableFuture();
     }
 

@@ -28,8 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.spi.Pin;
-import org.pinion.spi.consensus.internal.PinVersions;
-import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;
@@ -59,15 +57,6 @@ class RaftCommitsTest {
 
     private static void commit(TestPeer peer, Durability durability, Write... writes) {
         commit(peer, new RecordCommit(List.of(writes), durability));
-    }
-
-    private static RecordCommit withPin(int number) {
-        Pin pin = TestPins.pinOf(number);
-        return new RecordCommit(
-                List.of(put("t", "owner" + number)),
-                Durability.LOCAL,
-                List.of(),
-                List.of(new PinWrite(PinVersions.of(pin.cid(), null), pin, PinWrite.Intent.OPERATOR)));
     }
 
     private static RecordReader barrier(TestPeer peer) {
@@ -122,14 +111,15 @@ class RaftCommitsTest {
     void noCommitComesBetweenThePinsAndTheRecordsOfASnapshot() {
         try (TestCluster cluster = new TestCluster(folder)) {
             TestPeer a = cluster.start("a");
-            commit(a, withPin(0));
+            commit(a, Durability.LOCAL, put("t", "n0"));
             AtomicInteger numbers = new AtomicInteger();
             List<CompletableFuture<Outcome>> commits = new ArrayList<>();
 
             try (StateSnapshot snapshot = StateSnapshot.of(a.consensus(), () -> {
                 Cursor<Pin> pins = a.pins().list(null);
-                CompletableFuture<Outcome> commit =
-                        a.consensus().commit(withPin(numbers.incrementAndGet())).toCompletableFuture();
+                CompletableFuture<Outcome> commit = a.consensus()
+                        .commit(new RecordCommit(List.of(put("t", "n" + numbers.incrementAndGet())), Durability.LOCAL))
+                        .toCompletableFuture();
                 commits.add(commit);
                 // The commit gets its chance, unless the snapshot holds it up.
                 commit.copy()
@@ -141,9 +131,10 @@ class RaftCommitsTest {
 
                 assertThat(snapshot.records()
                                 .filter(saved -> saved.record().table().equals("t"))
+                                .map(saved -> saved.record().key())
                                 .take(10))
-                        .isNotEmpty()
-                        .hasSameSizeAs(snapshot.pins().take(10));
+                        .contains("n0")
+                        .doesNotContain("n" + numbers.get());
             }
         }
     }

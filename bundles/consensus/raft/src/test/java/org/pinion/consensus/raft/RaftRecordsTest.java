@@ -48,6 +48,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordReader;
 import org.pinion.state.ProtobufPinCodec;
 
@@ -278,8 +279,11 @@ class RaftRecordsTest {
                 assertThat(keys(reader)).contains(prefix + "z");
                 List<CompletableFuture<Boolean>> writes = peers.stream()
                         .map(peer -> peer.consensus()
-                                .addIfFirst(
-                                        new ClusterRecord("t", prefix + peer.name(), new byte[0]), prefix, prefix + "z")
+                                .commit(new RecordCommit(
+                                        List.of(new RecordCommit.Write("t", prefix + peer.name(), new byte[0])),
+                                        RecordCommit.Durability.LOCAL,
+                                        List.of(new RecordCommit.Condition("t", prefix, prefix + "z"))))
+                                .thenApply(outcome -> outcome != RecordCommit.Outcome.REJECTED)
                                 .toCompletableFuture())
                         .toList();
                 assertThat(writes.stream().map(CompletableFuture::join)).containsExactlyInAnyOrder(true, false, false);

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.consensus.raft.TestCluster.join;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -52,7 +53,9 @@ class RaftTrustTest {
     }
 
     private static void record(TestPeer member, PeerId peer) {
-        join(new TrustRecord(peer, true).writeTo(member.records()).toCompletableFuture());
+        join(member.records()
+                .put(TrustRecord.TABLE, peer.toString(), "trusted".getBytes(StandardCharsets.UTF_8))
+                .toCompletableFuture());
     }
 
     private static void add(TestPeer member, PeerId peer) {

@@ -119,7 +119,7 @@ final class SwapChecks {
             String obstacle = switch (outcome.kind()) {
                 case ANSWERED -> outcome.orThrow().obstacle();
                 case UNSUPPORTED ->
-                    "it runs IPFS Cluster or a release of Pinion before 0.4.0; upgrade it, or remove it with \"peers rm\"";
+                    "it runs IPFS Cluster, or its bundle org.pinion.consensus.swap is stopped; change that, or remove it with \"peers rm\"";
                 case UNREACHABLE -> "it does not respond (" + outcome.error() + "); check the connection";
                 case FAILED -> outcome.error();
             };

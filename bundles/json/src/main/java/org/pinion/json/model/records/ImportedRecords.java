@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
 
-/** The response of {@code POST /records/import}: what became of the saved records. Earlier releases send only the first three counts. */
+/** The response of {@code POST /records/import}: what became of the saved records. */
 public record ImportedRecords(
         long added,
         long changed,
         long unchanged,
 
-        @DocumentField(value = "Passing state, and records that yield to a current one", optional = true)
+        @DocumentField("Passing state, and records that yield to a current one")
         long leftOut,
 
-        @DocumentField(optional = true) @Nullable List<ImportedTable> tables,
+        List<ImportedTable> tables,
 
         @DocumentField(value = "Says which sealed values stay unusable; absent if none does", optional = true) @Nullable
         String warning,
@@ -39,20 +39,8 @@ public record ImportedRecords(
         List<String> notRestored)
         implements Document {
     /** A result without a warning. */
-    public ImportedRecords(
-            long added, long changed, long unchanged, long leftOut, @Nullable List<ImportedTable> tables) {
-        this(added, changed, unchanged, leftOut, tables, null);
-    }
-
-    /** A result that names nothing as not restored. */
-    public ImportedRecords(
-            long added,
-            long changed,
-            long unchanged,
-            long leftOut,
-            @Nullable List<ImportedTable> tables,
-            @Nullable String warning) {
-        this(added, changed, unchanged, leftOut, tables, warning, null);
+    public ImportedRecords(long added, long changed, long unchanged, long leftOut, List<ImportedTable> tables) {
+        this(added, changed, unchanged, leftOut, tables, null, null);
     }
 
     /** This result with what has not returned. */
@@ -71,11 +59,9 @@ public record ImportedRecords(
 
     /** An indented line for each table, for people. */
     public List<String> tableLines() {
-        return tables == null
-                ? List.of()
-                : tables.stream()
-                        .map(one -> "  " + one.table + ": added: " + one.added + ", changed: " + one.changed
-                                + ", unchanged: " + one.unchanged + ", left out: " + one.leftOut)
-                        .toList();
+        return tables.stream()
+                .map(one -> "  " + one.table + ": added: " + one.added + ", changed: " + one.changed + ", unchanged: "
+                        + one.unchanged + ", left out: " + one.leftOut)
+                .toList();
     }
 }

@@ -22,7 +22,7 @@ import org.pinion.json.document.DocumentField;
 /**
  * One line of {@code POST /trash/restore}: a pin or a claim, whether it was written, and the names of the peers that had a copy.
  *
- * @param action what was done, or would be in a dry run; null from a peer of 0.3.0. A restore to a time ends with a {@code summary}
+ * @param action what was done, or would be in a dry run; null if the line names none. A restore to a time ends with a {@code summary}
  */
 public record TrashRestoreResult(
         Cid cid,

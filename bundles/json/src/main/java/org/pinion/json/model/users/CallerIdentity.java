@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.json.document.Document;
 import org.pinion.json.document.DocumentField;
 
-/** The response of {@code GET /whoami}: how the peer has identified the caller. An earlier release leaves out {@code may}. */
+/** The response of {@code GET /whoami}: how the peer has identified the caller. */
 public record CallerIdentity(
         @DocumentField("operator or user") String kind,
         String user,

@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -77,7 +76,7 @@ final class ClusterTrash {
         members = names.members();
         askAll(TrashProtocol.INFO, Query.EMPTY).forEach((peer, info) -> {
             retentions.put(peer, Duration.ofMillis(info.retention()));
-            for (String kind : Objects.requireNonNullElse(info.kinds(), List.<String>of())) {
+            for (String kind : info.kinds()) {
                 peersByKind.computeIfAbsent(kind, first -> new ArrayList<>()).add(peer);
             }
         });
@@ -115,7 +114,7 @@ final class ClusterTrash {
         return retentions.values().stream().max(Comparator.naturalOrder()).orElse(Duration.ZERO);
     }
 
-    /** Whether a peer has no trash, as with IPFS Cluster and earlier releases. */
+    /** Whether a peer has no trash, as with IPFS Cluster. */
     boolean isUnsupported(PeerId peer) {
         PeerOutcome<?> failure = failures.get(peer);
         return failure != null && !failure.isUnknown();

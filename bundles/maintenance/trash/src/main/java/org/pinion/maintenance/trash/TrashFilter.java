@@ -14,7 +14,6 @@
 package org.pinion.maintenance.trash;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
@@ -33,10 +32,6 @@ import org.pinion.toolkit.internal.TrashProtocol;
 record TrashFilter(long sinceMillis, long untilMillis, String name, boolean wholeName, List<String> withoutKinds) {
     TrashFilter(long sinceMillis, long untilMillis, String name, boolean wholeName) {
         this(sinceMillis, untilMillis, name, wholeName, List.of());
-    }
-
-    static TrashFilter named(String name) {
-        return new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, name, true);
     }
 
     TrashFilter withName(String text, boolean isWhole) {
@@ -60,7 +55,7 @@ record TrashFilter(long sinceMillis, long untilMillis, String name, boolean whol
                 shifted(request.until(), offsetMillis),
                 request.name(),
                 request.wholeName(),
-                Objects.requireNonNullElse(request.withoutKinds(), List.of()));
+                request.withoutKinds());
     }
 
     private static long shifted(long millis, long offsetMillis) {

@@ -141,7 +141,7 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
         assertThat(cluster().latest(ALL, 2).pins())
                 .extracting(found -> found.pin().cid())
                 .containsExactly(cid(699), cid(698));
-        assertThat(cluster().latest(TrashFilter.named("pin 3"), 2).pins()).hasSize(1);
+        assertThat(cluster().latest(ALL.withName("pin 3", true), 2).pins()).hasSize(1);
         assertThat(first.rowsScanned).isLessThan(20);
     }
 
@@ -168,7 +168,7 @@ class ClusterTrashTest implements PeerQueries, PeerNames {
                 }
                 default -> trash(first, pin);
             }
-            for (TrashFilter filter : List.of(ALL, TrashFilter.named("name 1"))) {
+            for (TrashFilter filter : List.of(ALL, ALL.withName("name 1", true))) {
                 assertThat(cluster().latest(filter, 100).pins())
                         .containsExactlyInAnyOrderElementsOf(
                                 cluster().page(filter, null).pins());

@@ -34,8 +34,8 @@ import org.pinion.toolkit.internal.PinNames;
 /** Ends and edits the kept versions of a name. Any thread; blocks. */
 record VersionChanges(PinNamesModule module) {
     /**
-     * Ends the versions whose content passes a test, and returns that content. The live one goes last, so that a peer of an earlier
-     * release does not make an older one live meanwhile.
+     * Ends the versions whose content passes a test, and returns that content. The live one goes last, so that no
+     * older one becomes live between two commits.
      */
     List<Cid> end(PinName name, Predicate<Cid> selected, boolean byOwner) {
         List<Cid> ended = module.locks().call(name.key(), () -> {

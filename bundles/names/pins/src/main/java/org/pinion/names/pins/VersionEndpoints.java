@@ -222,7 +222,7 @@ final class VersionEndpoints implements EndpointProvider {
                 .toList();
     }
 
-    /** The lists that clients of 0.3.0 ask for, which are those of all names and of a CID, have only pins. */
+    /** The lists of all names and of a CID have only pins. */
     private List<VersionHistory> listedSites(EndpointCall call) {
         Caller caller = call.exchange().caller();
         String text = call.text("name");

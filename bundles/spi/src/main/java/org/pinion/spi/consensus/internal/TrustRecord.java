@@ -17,12 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
-import org.pinion.spi.records.ClusterRecords;
 
 /**
  * The trust in a founder or an admitted peer, as a cluster record. It takes precedence over the list
@@ -84,11 +82,7 @@ public record TrustRecord(PeerId peer, boolean trusted) {
         return parseId(key.split(" ", 2)[0]).map(peer -> new TrustRecord(peer, false));
     }
 
-    /**
-     * Reads all records of a cursor over {@link #TABLE}, and closes it. Keys that are no peer IDs are skipped. Use {@link #readInForce} to
-     * decide whom to trust.
-     */
-    public static Map<PeerId, Boolean> readAll(Cursor<ClusterRecord> table) {
+    private static Map<PeerId, Boolean> readAll(Cursor<ClusterRecord> table) {
         Map<PeerId, Boolean> trust = new TreeMap<>();
         table.forEach(record -> parseId(record.key())
                 .ifPresent(
@@ -102,10 +96,5 @@ public record TrustRecord(PeerId peer, boolean trusted) {
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
-    }
-
-    /** Writes this record to {@link #TABLE}, which lifts no removal; completes as {@link ClusterRecords#put}. */
-    public CompletionStage<Void> writeTo(ClusterRecords records) {
-        return records.put(TABLE, peer.toString(), (trusted ? TRUSTED : "distrusted").getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -39,7 +39,7 @@ public interface PinChanges {
     /**
      * A place in the log.
      *
-     * @param epoch changes whenever the pin set may have changed without an entry, as by an import or an earlier release
+     * @param epoch changes whenever the pin set may have changed without an entry, as by an import
      * @param sequence grows with each change of one epoch
      */
     record Position(long epoch, long sequence) {

@@ -193,13 +193,6 @@ public final class PinFeed {
         return Optional.ofNullable(position).filter(at -> !at.rebuilding()).map(FeedPosition::log);
     }
 
-    /** Whether the job has moved behind every pin and every change. Any thread. */
-    public boolean isCaughtUp() {
-        FeedPosition at = position;
-        PinChanges log = changes.now();
-        return at != null && !at.rebuilding() && log != null && at.log().equals(log.end());
-    }
-
     private enum Kind {
         START,
         SCAN,

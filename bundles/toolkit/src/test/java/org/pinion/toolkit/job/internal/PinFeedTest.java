@@ -34,6 +34,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.job.Next;
 
 class PinFeedTest {
     private final TestServices services = new TestServices();
@@ -61,7 +62,7 @@ class PinFeedTest {
         assertThat(passed).isEqualTo(100);
 
         state.pins.pollFirstEntry();
-        assertThat(feed.isCaughtUp()).isFalse();
+        assertThat(feed.next()).isEqualTo(Next.NOW);
         restart();
         catchUp();
         assertThat(passed).isEqualTo(101);

@@ -67,7 +67,7 @@ record ContractRecords(ClusterRecords records) {
     }
 
     CompletionStage<RecordCommit.Outcome> beginIf(List<RecordCommit.Condition> conditions, Write... writes) {
-        return commits().commit(new RecordCommit(List.of(writes), Durability.MAJORITY, conditions, List.of()));
+        return commits().commit(new RecordCommit(List.of(writes), Durability.MAJORITY, conditions));
     }
 
     RecordReader barrier() {

@@ -16,13 +16,10 @@ package org.pinion.itests.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pinion.itests.testkit.contract.ContractRecords.TABLE;
-import static org.pinion.itests.testkit.contract.ContractRecords.delete;
 import static org.pinion.itests.testkit.contract.ContractRecords.firstKey;
 import static org.pinion.itests.testkit.contract.ContractRecords.keys;
 import static org.pinion.itests.testkit.contract.ContractRecords.put;
 import static org.pinion.itests.testkit.contract.Stages.await;
-import static org.pinion.itests.testkit.contract.Stages.awaitUntil;
-import static org.pinion.itests.testkit.contract.Stages.failureOf;
 
 import java.util.List;
 import java.util.Optional;
@@ -41,11 +38,8 @@ import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.consensus.internal.TrustInForce;
 import org.pinion.spi.consensus.internal.TrustSource;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
-import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordQuorum;
-import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.state.internal.PinState;
 
 /** What a consensus with one ordered log does beyond that, as Raft and its stand-in in the simulator do. */
@@ -118,60 +112,6 @@ public abstract class ReplicatedLogContract extends ReplicatedRecordsContract {
         Pin pin =
                 Pin.of(CID, PinOptions.builder().name(name).replication(-1, -1).build());
         return new PinWrite(((ConditionalConsensus) peer.records()).read(CID), pin, PinWrite.Intent.OPERATOR);
-    }
-
-    private static CompletionStage<Outcome> commitWithPin(ContractPeer peer, PinWrite pin, RecordCommit.Write write) {
-        RecordCommits commits = (RecordCommits) peer.records();
-        awaitUntil("commits can carry pins", commits::carriesPins);
-        return commits.commit(new RecordCommit(List.of(write), Durability.LOCAL, List.of(), List.of(pin)));
-    }
-
-    @Test
-    void aPinAndItsRecordAreWrittenTogetherUnlessThePinHasChanged() {
-        Pair pair = start();
-        PinWrite stale = pinWrite(pair.second(), "stale");
-
-        assertThat(await(commitWithPin(pair.second(), pinWrite(pair.second(), "first"), put("first", ""))))
-                .isEqualTo(Outcome.STORED_AT_MAJORITY);
-        assertThat(await(commitWithPin(pair.first(), stale, put("stale", "")))).isEqualTo(Outcome.REJECTED);
-
-        for (ContractPeer peer : List.of(pair.first(), pair.second())) {
-            assertThat(pinsOf(peer).get(CID).map(pin -> pin.options().name())).contains("first");
-            assertThat(keys(RecordReader.of(peer.records()))).containsExactly("first");
-        }
-    }
-
-    @Test
-    void aCommitWithAPinAndAConcurrentWriteOfThatPinDoNotBothWin() {
-        Pair pair = start();
-        for (int round = 0; round < 10; round++) {
-            PinWrite alone = pinWrite(pair.first(), "alone" + round);
-            PinWrite carried = pinWrite(pair.first(), "carried" + round);
-            CompletionStage<Outcome> commit = commitWithPin(pair.first(), carried, put("owner" + round, ""));
-            CompletionStage<Boolean> write =
-                    ((ConditionalConsensus) pair.first().records()).write(alone);
-
-            assertThat(await(write)).isEqualTo(await(commit) == Outcome.REJECTED);
-        }
-    }
-
-    @Test
-    void aFullMemberShowsNeitherPartOfACommitWhosePinDoesNotFit() {
-        Pair pair = start();
-        pair.b().commit(put("old", ""));
-        pair.second().setFull(true);
-
-        assertThat(failureOf(commitWithPin(pair.second(), pinWrite(pair.second(), "own"), delete("old"))))
-                .contains(ErrorCode.STORAGE);
-        await(commitWithPin(pair.first(), pinWrite(pair.first(), "pin"), delete("old")));
-        awaitUntil("it knows that it is behind", () -> pair.b().commits().isBehind());
-
-        assertThat(pair.b().localKeys()).containsExactly("old");
-        assertThat(pinsOf(pair.second()).size()).isZero();
-        pair.second().setFull(false);
-        awaitUntil(
-                "the commit",
-                () -> pair.b().localKeys().isEmpty() && pinsOf(pair.second()).contains(CID));
     }
 
     @Test

@@ -96,7 +96,7 @@ public final class MemoryClusterRecords implements ClusterRecords, RecordCommits
 
     @Override
     public CompletionStage<RecordCommit.Outcome> commit(RecordCommit commit) {
-        String reason = commit.pins().isEmpty() ? unavailable : "these records cannot carry pins";
+        String reason = unavailable;
         if (reason != null) {
             return CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, reason));
         }
@@ -129,11 +129,6 @@ public final class MemoryClusterRecords implements ClusterRecords, RecordCommits
     @Override
     public CompletionStage<RecordReader> barrier() {
         return CompletableFuture.completedFuture(RecordReader.of(this));
-    }
-
-    @Override
-    public boolean carriesPins() {
-        return false;
     }
 
     @Override

@@ -45,8 +45,8 @@ public final class BackupRecovery implements SecretRecovery.Offline {
         List<SealingSecret> given = parse(recoverySecrets);
         if (!given.isEmpty() && wrapped.isEmpty()) {
             return new SecretRecovery.Plan(
-                    "the recovery secret was not used, because these records list no sealing secret; if an earlier release"
-                            + " saved them with names, copy its file pinion/name-secrets to one stopped peer",
+                    "the recovery secret was not used, because these records list no sealing secret; if they have names,"
+                            + " copy the former peer's file pinion/name-secrets to one stopped peer",
                     () -> {});
         }
         if (!given.isEmpty() && wrapped.open(given).isEmpty()) {

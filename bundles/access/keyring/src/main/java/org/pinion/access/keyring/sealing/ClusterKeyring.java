@@ -165,7 +165,7 @@ final class ClusterKeyring implements Sealer, Keyring {
         exchange();
         List<Holder> all = new ArrayList<>(others());
         all.add(new Holder(self, SealingSecret.ids(secrets.stored()), true, true));
-        // A peer of release 986b243 records nothing, but it answers.
+        // A peer that cannot write records still answers.
         Set<String> lost = new HashSet<>(records.heldBy(peer)
                 .orElseGet(() -> all.stream()
                         .filter(holder -> holder.peer().equals(peer))

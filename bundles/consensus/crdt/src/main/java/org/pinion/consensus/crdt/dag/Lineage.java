@@ -21,8 +21,7 @@ import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
 
 /**
- * What a put was derived from. It travels in the ID of the put's element, which the reference overwrites and earlier
- * releases ignore.
+ * What a put was derived from. It travels in the ID of the put's element, which the reference overwrites.
  *
  * <pre>
  * id      = base64url(lineage), without padding; empty for a plain put

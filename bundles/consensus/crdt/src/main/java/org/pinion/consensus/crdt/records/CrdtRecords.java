@@ -426,11 +426,6 @@ public final class CrdtRecords extends StoredRecords
     }
 
     @Override
-    public boolean carriesPins() {
-        return false;
-    }
-
-    @Override
     public boolean isBehind() {
         return coordinator.isBehind();
     }

@@ -127,11 +127,6 @@ record LogEntry(
         return entries;
     }
 
-    /** Whether a byte is the flags of an entry, and so not the first letter of a table's name. */
-    static boolean isFlags(int first) {
-        return (first & ~(GROUPED | SUPERSEDED)) == 0;
-    }
-
     static boolean isGrouped(int flags) {
         return (flags & GROUPED) != 0;
     }

@@ -50,17 +50,6 @@ record LogEpochs(List<LogPosition> ends) {
                 .orElse(0);
     }
 
-    /** The position of an entry of this log. One from a forgotten epoch counts for the oldest known one. */
-    LogPosition positionOf(long sequence) {
-        return new LogPosition(
-                ends.stream()
-                        .filter(end -> end.sequence() >= sequence)
-                        .findFirst()
-                        .orElse(end())
-                        .epoch(),
-                sequence);
-    }
-
     byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(ends.size() * LogPosition.BYTES);
         ends.forEach(end -> out.put(end.encode()));

@@ -156,9 +156,7 @@ final class RecordLog {
         LogBatch batch = storage.newBatch();
         LogPosition before = positionIn(source);
         RecordMerger merger = new RecordMerger(storage, trust, batch, source);
-        boolean isCatchingUp =
-                !page.isLast() || before.epoch() != page.position().epoch() || seenSinceEnd.containsKey(source);
-        LogEntry.commits(page.entries()).forEach(commit -> merger.merge(commit, isCatchingUp));
+        LogEntry.commits(page.entries()).forEach(merger::merge);
         if (!page.position().equals(before)) {
             RecordLogRows.stagePosition(batch.rows(), source, page.position());
         }
@@ -201,7 +199,7 @@ final class RecordLog {
         RecordMerger merger = new RecordMerger(storage, trust, batch, source);
         LogEntry.commits(page.entries()).stream()
                 .filter(commit -> policies.isUrgent(LogEntry.changes(commit)))
-                .forEach(commit -> merger.merge(commit, false));
+                .forEach(merger::merge);
         return revertAfter(batch.write());
     }
 
@@ -216,7 +214,7 @@ final class RecordLog {
         }
         LogBatch batch = storage.newBatch();
         RecordMerger merger = new RecordMerger(storage, trust, batch, author);
-        LogEntry.commits(entries).forEach(commit -> merger.merge(commit, false));
+        LogEntry.commits(entries).forEach(merger::merge);
         if (!rows.progress().hasMerged(author, end)) {
             storage.catchUp().stageAhead(batch, author, new LogPosition(end.epoch(), end.sequence()));
         }

@@ -41,8 +41,6 @@ import org.pinion.spi.flow.Cursor;
 /**
  * The stored change log. It lists each record and tombstone in the order of its last change on this peer, and the superseded changes of recent
  * commits. Written on the lane of the {@link RecordLog}; positions can be read on any thread.
- *
- * <p>Release 0.3.0 keeps the epochs under another key. It finds none after a rollback, and builds its own log.
  */
 final class RecordLogRows {
     static final int BATCH_BYTES = 1 << 20;
@@ -55,7 +53,7 @@ final class RecordLogRows {
             "consensus/crdt/records/log/",
             ColumnCodec.LONG.describedAs("u64 sequence number"),
             ColumnCodec.BYTES.describedAs(
-                    "the head of an entry and the name of its record; or a whole superseded entry; or, from 0.3.0, the name alone"),
+                    "the head of an entry and the name of its record, or a whole superseded entry"),
             "the records' change log");
 
     private static final Column<PeerId, LogPosition> READ = Column.derived(
@@ -69,7 +67,6 @@ final class RecordLogRows {
     private final long epoch = UUID.randomUUID().getLeastSignificantBits();
     private final LogProgress progress = new LogProgress();
     private volatile LogEpochs epochs = LogEpochs.NONE;
-    private boolean hasFormerEpochs;
 
     /** An entry with its place in this log. */
     record Logged(long sequence, LogEntry entry) {}
@@ -80,9 +77,7 @@ final class RecordLogRows {
     /** Rebuilds the log if the records come from an import or from Raft. */
     RecordLogRows(Datastore store) {
         this.store = store;
-        byte[] former = RecordRows.FORMER_CHANGE_LOG_MARK.get(store);
-        byte[] row = former == null ? RecordRows.CHANGE_LOG_MARK.get(store) : former;
-        hasFormerEpochs = former != null;
+        byte[] row = RecordRows.CHANGE_LOG_MARK.get(store);
         if (row == null) {
             rebuild();
         } else {
@@ -187,11 +182,7 @@ final class RecordLogRows {
     /** Writes a batch durably, as the entries up to the sequence number {@code last}. */
     void commit(WriteBatch batch, long last) {
         LogEpochs extended = epochs.extendedTo(ownDot(last));
-        if (hasFormerEpochs) {
-            batch.delete(RecordRows.FORMER_CHANGE_LOG_MARK);
-        }
         store.write(batch.put(RecordRows.CHANGE_LOG_MARK, extended.encode()), Durability.SYNC);
-        hasFormerEpochs = false;
         setEpochs(extended);
     }
 
@@ -223,7 +214,7 @@ final class RecordLogRows {
         try {
             byte[] row = ENTRIES.get(store, stored.sequence());
             if (row != null) {
-                return withHead(ByteBuffer.wrap(row), stored.sequence()).apply(stored.change());
+                return withHead(ByteBuffer.wrap(row)).apply(stored.change());
             }
         } catch (CorruptDataException replacedByTheWrite) {
             // The same as a missing row.
@@ -232,10 +223,9 @@ final class RecordLogRows {
     }
 
     /** Reads the head of a current entry, and leaves the name in the buffer. */
-    private Function<RecordChange, LogEntry> withHead(ByteBuffer row, long sequence) {
-        boolean hasHead = LogEntry.isFlags(row.get(row.position()));
-        boolean grouped = hasHead && LogEntry.isGrouped(row.get());
-        LogPosition dot = hasHead ? LogPosition.readCompact(row) : epochs.positionOf(sequence);
+    private static Function<RecordChange, LogEntry> withHead(ByteBuffer row) {
+        boolean grouped = LogEntry.isGrouped(row.get());
+        LogPosition dot = LogPosition.readCompact(row);
         return change -> new LogEntry(change, dot, grouped, false, null);
     }
 
@@ -266,10 +256,10 @@ final class RecordLogRows {
     }
 
     private @Nullable LogEntry decode(ByteBuffer row, long sequence, Function<byte[], @Nullable PeerId> originOf) {
-        if (LogEntry.isFlags(row.get(0)) && LogEntry.isSuperseded(row.get(0))) {
+        if (LogEntry.isSuperseded(row.get(0))) {
             return LogEntry.read(row);
         }
-        Function<RecordChange, LogEntry> entryOf = withHead(row, sequence);
+        Function<RecordChange, LogEntry> entryOf = withHead(row);
         byte[] name = Arrays.copyOfRange(row.array(), row.position(), row.limit());
         RecordRows.Stored stored = RecordRows.find(store, name);
         // The entry of a version that was corrupt when it was replaced has stayed.

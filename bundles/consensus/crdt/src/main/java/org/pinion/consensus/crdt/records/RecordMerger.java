@@ -59,15 +59,13 @@ final class RecordMerger {
         isCertain = trust.isCertain();
     }
 
-    /** {@code mayBeOutdated} says that changes without a dot may come from a disk that has missed collected deletions. */
-    void merge(List<LogEntry> commit, boolean mayBeOutdated) {
+    void merge(List<LogEntry> commit) {
         commit.forEach(entry -> policies.learn(entry.change()));
         if (commit.stream().anyMatch(this::isSkipped)) {
             return;
         }
         List<LogEntry> entries = withOrigins(commit);
-        List<Verdict> verdicts =
-                entries.stream().map(entry -> judge(entry, mayBeOutdated)).toList();
+        List<Verdict> verdicts = entries.stream().map(this::judge).toList();
         boolean isLogged = verdicts.contains(Verdict.NEWER) || verdicts.contains(Verdict.CONFIRMING);
         for (int i = 0; i < entries.size(); i++) {
             stage(entries.get(i), verdicts.get(i), isLogged);
@@ -114,13 +112,11 @@ final class RecordMerger {
                 || commit.stream().allMatch(entry -> entry.change().table().equals(TablePolicies.TABLE));
     }
 
-    private Verdict judge(LogEntry entry, boolean mayBeOutdated) {
+    private Verdict judge(LogEntry entry) {
         RecordChange change = entry.change();
         Version old = batch.current(change);
         if (old == null) {
-            boolean isOld = entry.hasDot()
-                    ? storage.history().stable().covers(entry.dot())
-                    : mayBeOutdated && isAsOldAsCollectedDeletions(change);
+            boolean isOld = entry.hasDot() && storage.history().stable().covers(entry.dot());
             return isOld && storage.rows().isAbsent(change.name()) ? Verdict.OBSOLETE : Verdict.NEWER;
         }
         if (change.supersedes(old.change())) {
@@ -129,11 +125,6 @@ final class RecordMerger {
         return old.mark() != null && !old.change().supersedes(change) && !Objects.equals(entry.origin(), old.origin())
                 ? Verdict.CONFIRMING
                 : Verdict.KNOWN;
-    }
-
-    private boolean isAsOldAsCollectedDeletions(RecordChange change) {
-        long highest = storage.history().highestClock();
-        return highest > 0 && change.clock() <= highest && !policies.isWithdrawal(change);
     }
 
     private void stage(LogEntry entry, Verdict verdict, boolean isLogged) {

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps other peers' unpins from being undone by concurrent amendments, since the reference and earlier releases do not
- * repeat their removals. A merge marks the keys that it leaves with nothing but amendments. They are decided once the
+ * Keeps other peers' unpins from being undone by concurrent amendments, since IPFS Cluster does not
+ * repeat its removals. A merge marks the keys that it leaves with nothing but amendments. They are decided once the
  * DAG is complete, because a missing node may hold a pin. Confined to the replica's thread.
  *
  * @spec bundles/consensus/crdt/README.md "Unpins and amendments"

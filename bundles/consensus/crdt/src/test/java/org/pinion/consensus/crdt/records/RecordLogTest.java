@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.common.ByteArrays;
+import org.pinion.common.migration.Migrations;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordCounters;
 import org.pinion.consensus.common.RecordJournal;
@@ -549,11 +550,12 @@ class RecordLogTest {
     }
 
     @Test
-    void theLogOfTheEarlierReleaseGoesOnFromWhereItsReadersAreAndIsRebuiltAfterARollback() {
+    void aMigratedLogGoesOnFromWhereItsReadersAre() {
         MemoryStore disk = new MemoryStore();
         writeAsEarlierRelease(disk, change("read", "1").at(5), 1);
         writeAsEarlierRelease(disk, change("unread", null).at(5), 2);
 
+        Migrations.run(disk, "the disk", progress -> {});
         RecordLog upgraded = open(disk);
         write(upgraded, List.of(change("new", "1")), 9);
 
@@ -569,22 +571,6 @@ class RecordLogTest {
         long through = log.progress().end().sequence();
         LogCompaction.of(log, log).begin(log.storage().history().seen(), through);
         assertThat(LogCompaction.of(log, log).compact(through, nowMillis)).isFalse();
-    }
-
-    @Test
-    void entriesWithoutDotsBringNoCollectedDeletionBack() {
-        write(b, List.of(change("deleted", "old")), 1);
-        write(a, List.of(change("deleted", null)), 5);
-        collect(a, 6);
-        write(b, List.of(change("new", "1")), 7);
-
-        RecordProtocol.Page page = b.pageFor(A, LogPosition.START);
-        List<LogEntry> withoutDots = page.entries().stream()
-                .map(entry -> LogEntry.single(entry.change(), null))
-                .toList();
-        a.merge(B, new RecordProtocol.Page(page.position(), withoutDots, true, false));
-
-        assertThat(Stream.of("deleted", "new").map(key -> value(diskA, key))).containsExactly(null, "1");
     }
 
     @Test

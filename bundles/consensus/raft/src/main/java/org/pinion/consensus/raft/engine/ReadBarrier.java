@@ -13,7 +13,6 @@
  */
 package org.pinion.consensus.raft.engine;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,16 +104,13 @@ public final class ReadBarrier {
                 : CompletableFuture.failedFuture(unavailable("it has not responded to an earlier request"));
     }
 
-    /** The request has this peer's commit index, so that a leader of release 0.3.0 sends a later one at once. */
     private CompletionStage<MemberStatus> status(PeerId member, boolean isLeader) {
         if (member.equals(self)) {
             return CompletableFuture.completedFuture(engine.view());
         }
-        byte[] known =
-                ByteBuffer.allocate(Long.BYTES).putLong(engine.commitIndex()).array();
         return (isLeader
-                        ? notices.request(member, RequestType.STATUS, known, TIMEOUT)
-                        : transport.request(member, RequestType.STATUS, known, TIMEOUT))
+                        ? notices.request(member, RequestType.STATUS, new byte[0], TIMEOUT)
+                        : transport.request(member, RequestType.STATUS, new byte[0], TIMEOUT))
                 .thenApply(MemberStatus::decode);
     }
 

@@ -34,7 +34,7 @@ import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * A change of the pin set with the condition under which the leader accepts it. Only the change enters the log, so
- * replay stays idempotent and earlier releases can read it.
+ * replay stays idempotent.
  *
  * <pre>
  * request: | 3 | {@link PinCommand change} | varint n | n bytes of the expected digest | change | ...
@@ -106,13 +106,10 @@ public record ConditionalCommand(PinCommand change, byte[] expected, Completable
         }
         List<ConditionalCommand> group = new ArrayList<>();
         while (request.hasRemaining()) {
-            group.add(read(request));
+            group.add(new ConditionalCommand(
+                    PinCommand.readChange(request), PinCommand.read(request), new CompletableFuture<>()));
         }
         return group;
-    }
-
-    static ConditionalCommand read(ByteBuffer in) {
-        return new ConditionalCommand(PinCommand.readChange(in), PinCommand.read(in), new CompletableFuture<>());
     }
 
     @Override

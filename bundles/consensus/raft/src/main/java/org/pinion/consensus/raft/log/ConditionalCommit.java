@@ -18,67 +18,36 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.common.RecordRows;
-import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.support.Texts;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.state.internal.PinCodec;
 
 /**
- * A commit with the conditions that the leader checks. The log gets only its {@link #entry}.
+ * A commit with the conditions that the leader checks. The log gets only its changes.
  *
  * <pre>
- * | varint n | n times: table, prefix, first key as {@link Texts} | varint m | m times: {@link ConditionalCommand} | {@link RecordChange} | ...
+ * | varint n | n times: table, prefix, first key as {@link Texts} | {@link RecordChange} | ...
  * </pre>
  *
  * @param conditions the conditions on records
- * @param pins the changes of pins, each with its own condition
  * @param records at least one change
  */
-public record ConditionalCommit(
-        List<RecordCommit.Condition> conditions, List<ConditionalCommand> pins, List<RecordChange> records) {
-    public static ConditionalCommit of(RecordCommit commit, PinCodec codec) {
-        return new ConditionalCommit(
-                commit.conditions(),
-                commit.pins().stream()
-                        .map(pin -> ConditionalCommand.of(pin, codec))
-                        .toList(),
-                RecordChange.of(commit));
-    }
-
-    /** What it changes if its conditions hold. */
-    public EntryChanges entry() {
-        return new EntryChanges(pins.stream().map(ConditionalCommand::change).toList(), records);
-    }
-
-    /** Whether it adds or replaces a pin, which may not use the reserve of a full disk. */
-    public boolean writesPin() {
-        return pins.stream().anyMatch(pin -> pin.change().value() != null);
-    }
+public record ConditionalCommit(List<RecordCommit.Condition> conditions, List<RecordChange> records) {
 
     /** Whether the stored records meet all conditions, and none of those covers a record with an unapplied change. */
-    public boolean holdsForRecords(Datastore store, Collection<RecordName> unapplied) {
+    public boolean holds(Datastore store, Collection<RecordName> unapplied) {
         return conditions.stream()
                 .allMatch(condition -> unapplied.stream().noneMatch(name -> name.isUnder(condition))
                         && RecordRows.holds(store, condition));
-    }
-
-    /** Whether all pins are as they were read, and none has an unapplied change. */
-    public boolean holdsForPins(PinStorage storage, Set<Cid> unapplied) {
-        return ConditionalCommand.check(pins, storage, unapplied).cardinality() == pins.size();
     }
 
     public byte[] encode() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(Varint.encode(conditions.size()));
         conditions.forEach(condition -> Texts.write(out, condition.table(), condition.prefix(), condition.firstKey()));
-        out.writeBytes(Varint.encode(pins.size()));
-        pins.forEach(pin -> pin.writeTo(out));
         records.forEach(change -> out.writeBytes(change.encode()));
         return out.toByteArray();
     }
@@ -105,19 +74,14 @@ public record ConditionalCommit(
         return group;
     }
 
-    /** Throws an unchecked exception if the request is malformed. */
-    public static ConditionalCommit decode(ByteBuffer in) {
+    private static ConditionalCommit decode(ByteBuffer in) {
         List<RecordCommit.Condition> conditions = new ArrayList<>();
         for (int left = Varint.readInt(in, RecordCommit.MAX_WRITES); left > 0; left--) {
             conditions.add(new RecordCommit.Condition(Texts.read(in), Texts.read(in), Texts.read(in)));
         }
-        List<ConditionalCommand> pins = new ArrayList<>();
-        for (int left = Varint.readInt(in, RecordCommit.MAX_WRITES); left > 0; left--) {
-            pins.add(ConditionalCommand.read(in));
-        }
         if (!in.hasRemaining()) {
             throw new IllegalArgumentException("the commit changes no record");
         }
-        return new ConditionalCommit(conditions, pins, RecordChange.decodeAll(in));
+        return new ConditionalCommit(conditions, RecordChange.decodeAll(in));
     }
 }

@@ -231,7 +231,6 @@ public final class DataFolder {
         WriteBatch batch = create(founders);
         PinStorage.applied(batch, origin);
         PinStorage.installed(batch, origin.getIndex());
-        batch.mark(RecordStorage.IN_USE);
         batch.mark(TAKEN_OVER_ROW);
         store.write(batch, Durability.SYNC);
     }

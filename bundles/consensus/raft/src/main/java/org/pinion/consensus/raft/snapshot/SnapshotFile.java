@@ -49,7 +49,6 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.internal.PinCodec;
-import org.pinion.spi.state.internal.UnpinHolds;
 
 /**
  * Writes, verifies and installs snapshot files, which carry the pin set and the records to a peer that needs entries that were purged
@@ -70,13 +69,13 @@ public final class SnapshotFile {
         void changed(List<PinChange> changes);
     }
 
-    /** Writes all pins to a new file, and the records if they are in use. */
-    public static FileInfo write(PinStorage storage, RecordStorage records, Path file) throws IOException {
+    /** Writes all pins and records to a new file. */
+    public static FileInfo write(PinStorage storage, Path file) throws IOException {
         MessageDigest md5 = MD5FileUtil.newMD5();
         Files.createDirectories(file.getParent());
         try (OutputStream out =
                 new BufferedOutputStream(new DigestOutputStream(Files.newOutputStream(file), md5), BUFFER_BYTES)) {
-            PinsetFile.write(storage.store(), storage.codec(), records.isInUse(), out);
+            PinsetFile.write(storage.store(), storage.codec(), out);
         }
         return new FileInfo(file.toAbsolutePath(), MD5Hash.newInstance(md5.digest()));
     }
@@ -189,13 +188,9 @@ public final class SnapshotFile {
             for (; old != null; old = here.next()) {
                 batches.remove(old);
             }
-            Consumer<WriteBatch> write = batch -> storage.store().write(batch, Durability.LATER);
-            if (hasRecords) {
-                records.install(records(in), write);
-            } else if (removals.hold() == UnpinHolds.Hold.KEPT) {
-                // Only a foreign state is cleared. A leader that was rolled back omits the records of this one.
-                records.clear(write);
-            }
+            records.install(
+                    hasRecords ? records(in) : Cursor.empty(),
+                    batch -> storage.store().write(batch, Durability.LATER));
         }
         batches.end(last);
         records.setHalfInstalled(false);

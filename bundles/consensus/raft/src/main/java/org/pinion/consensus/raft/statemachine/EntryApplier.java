@@ -47,6 +47,12 @@ public final class EntryApplier {
     /** Applies an entry and stores its position. An entry with records is one batch. */
     public void apply(EntryChanges entry, TermIndex position, PinRemovals removals) {
         discardingOnFailure(() -> {
+            if (!entry.records().isEmpty()) {
+                WriteBatch batch = new WriteBatch();
+                PinStorage.applied(batch, position);
+                records.apply(batch, entry.records(), staged -> write(staged, List.of()));
+                return;
+            }
             List<PinCommand> pins = entry.pins();
             int from = 0;
             for (int to; (to = PinCommand.endOfDistinct(pins, from)) < pins.size(); from = to) {
@@ -56,11 +62,7 @@ public final class EntryApplier {
             WriteBatch last = new WriteBatch();
             List<PinChange> changed = stage(last, pins.subList(from, pins.size()), removals);
             PinStorage.applied(last, position);
-            if (entry.records().isEmpty()) {
-                write(last, changed);
-                return;
-            }
-            records.apply(last, entry.records(), batch -> write(batch, changed));
+            write(last, changed);
         });
     }
 

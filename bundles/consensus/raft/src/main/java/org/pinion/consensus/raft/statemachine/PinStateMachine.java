@@ -224,10 +224,7 @@ public final class PinStateMachine extends BaseStateMachine {
             last = TermIndex.valueOf(0, 0);
             WriteBatch batch = new WriteBatch(Purpose.RECORDS);
             PinStorage.applied(batch, last);
-            records.adopt(batch);
             storage.store().write(batch, Durability.SYNC);
-        } else if (last != null) {
-            records.removeLeftovers();
         }
         for (Path file : LazySnapshot.filesIn(folder)) {
             TermIndex sent = LazySnapshot.termIndex(file);
@@ -422,7 +419,7 @@ public final class PinStateMachine extends BaseStateMachine {
             known = new LazySnapshot(last, () -> {
                 try {
                     Path here = Objects.requireNonNull(folder, "not initialized");
-                    FileInfo file = SnapshotFile.write(storage, records, LazySnapshot.file(here, last));
+                    FileInfo file = SnapshotFile.write(storage, LazySnapshot.file(here, last));
                     LOG.info(
                             "sending a snapshot of {} pins, {} bytes, to a peer that is behind",
                             storage.pins().size(),

@@ -73,7 +73,7 @@ public record PinStorage(Datastore store, PinState pins, PinStateWriter writer, 
     }
 
     /**
-     * Returns the index of the last installed snapshot: 0 if there was none, -1 if an earlier release started the log.
+     * Returns the index of the last installed snapshot: 0 if there was none, -1 if that is unknown.
      */
     public long installed() {
         return INSTALLED.getOr(store, -1L);

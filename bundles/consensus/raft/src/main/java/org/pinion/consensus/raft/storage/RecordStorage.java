@@ -26,31 +26,21 @@ import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The cluster records as a part of the state machine. A Raft metadata row says that this log uses records: it is written with
- * the first of them, and from then on snapshots have a section for them. One thread writes; the getters are thread-safe.
+ * The cluster records as a part of the state machine. One thread writes; the getters are thread-safe.
  */
 public final class RecordStorage {
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
     private static final SingleRow<byte[]> PROBE_ROW = SingleRow.derived(
             Space.META,
             "consensus/raft/records-probe",
             ColumnCodec.EMPTY,
             "a test of whether the disk has room for records");
 
-    /** Exists once the log or a snapshot has had records. */
-    public static final SingleRow<byte[]> IN_USE = SingleRow.source(
-            Space.META, "consensus/raft/records", ColumnCodec.EMPTY, "the log has had cluster records");
-
     private final PinStorage storage;
     private final RecordFeed feed;
     private final RecordRows.Choice choice;
-    private volatile boolean inUse;
 
-    /** Create it after the data folder was opened, which may reset the Raft metadata. */
     public RecordStorage(PinStorage storage, RecordFeed feed) {
         this(storage, feed, (stored, wanted) -> wanted);
     }
@@ -60,40 +50,16 @@ public final class RecordStorage {
         this.choice = choice;
         this.storage = storage;
         this.feed = feed;
-        inUse = IN_USE.get(storage.store()) != null;
-    }
-
-    /** Whether the log or a snapshot has had records. */
-    public boolean isInUse() {
-        return inUse;
     }
 
     public boolean isEmpty() {
         return RecordRows.isEmpty(storage.store());
     }
 
-    /** Stages that the stored records, if there are any, belong to the initial state of a new cluster. */
-    public void adopt(WriteBatch batch) {
-        if (!isEmpty()) {
-            markInUse(batch);
-        }
-    }
-
-    /** Removes records that the log does not know. They remain if an earlier release has replaced this peer's state. */
-    public void removeLeftovers() {
-        if (!inUse && !isEmpty()) {
-            LOG.warn("removing cluster records that do not belong to this raft log");
-            clear(batch -> storage.store().write(batch, Durability.SYNC));
-        }
-    }
-
-    /** Applies the changes of a log entry, together with what the batch holds. It may use the reserve only if both may. */
+    /** Applies the changes of a log entry, together with what the batch holds. They decide whether it may use the reserve. */
     public void apply(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
         changes.forEach(change -> RecordRows.stage(batch, change));
-        markInUse(batch);
-        if (batch.purpose() == Purpose.MAKING_ROOM) {
-            batch.purpose(policies().purpose(changes));
-        }
+        batch.purpose(policies().purpose(changes));
         feed.counters().write(storage.store(), batch, changes, () -> write.accept(batch));
         feed.changed(changes);
     }
@@ -105,15 +71,12 @@ public final class RecordStorage {
 
     /** Durably applies an {@linkplain #isUrgent urgent} entry before its turn. Applying it again later gives the same result. */
     public void applyEarly(List<RecordChange> changes) {
-        apply(
-                new WriteBatch(Purpose.MAKING_ROOM),
-                changes,
-                batch -> storage.store().write(batch, Durability.SYNC));
+        apply(new WriteBatch(), changes, batch -> storage.store().write(batch, Durability.SYNC));
     }
 
     /** Throws if the disk is too full for a commit of this peer. Once committed, it would block the entries that free space. Thread-safe. */
-    public void checkSpace(List<RecordChange> changes, boolean writesPin) {
-        if (writesPin || policies().purpose(changes) != Purpose.MAKING_ROOM) {
+    public void checkSpace(List<RecordChange> changes) {
+        if (policies().purpose(changes) != Purpose.MAKING_ROOM) {
             WriteBatch probe = new WriteBatch(Purpose.RECORDS);
             probe.mark(PROBE_ROW);
             storage.store().write(probe, Durability.LATER);
@@ -136,22 +99,13 @@ public final class RecordStorage {
 
     /** Makes the records equal to those of a snapshot, which are sorted by name. */
     public void install(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
-        WriteBatch mark = new WriteBatch(Purpose.RECORDS);
-        markInUse(mark);
-        write.accept(mark);
         feed.installingSnapshot();
         replace(records, write);
     }
 
-    /** Removes all records, for a state that has never had any. */
+    /** Removes all records. */
     public void clear(Consumer<WriteBatch> write) {
         replace(Cursor.empty(), write);
-        if (inUse) {
-            WriteBatch batch = new WriteBatch(Purpose.RECORDS);
-            batch.delete(IN_USE);
-            write.accept(batch);
-            inUse = false;
-        }
     }
 
     private void replace(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
@@ -159,10 +113,5 @@ public final class RecordStorage {
             feed.counters().write(storage.store(), batch, changes, () -> write.accept(batch));
             feed.changed(changes);
         });
-    }
-
-    private void markInUse(WriteBatch batch) {
-        batch.mark(IN_USE);
-        inUse = true;
     }
 }

@@ -76,7 +76,7 @@ public final class CommitQueue {
     public CompletionStage<Verdict> submit(ConditionalCommit commit, boolean alone) {
         int bytes = commit.encode().length;
         if (bytes > GroupCommit.MAX_BYTES) {
-            throw GroupCommit.tooLarge("a commit with its pins and conditions", bytes);
+            throw GroupCommit.tooLarge("a commit with its conditions", bytes);
         }
         if (queue.size() >= MAX_WAITING || queuedBytes + bytes > MAX_WAITING_BYTES) {
             throw new ClusterException(

@@ -14,12 +14,13 @@
 package org.pinion.consensus.raft.writes;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.reads.RecordReads;
-import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -28,7 +29,7 @@ import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Outcome;
 
 /**
- * Sends this peer's commits of records to the leader. Concurrent ones share entries. One with conditions or pins is sent once, because a
+ * Sends this peer's commits of records to the leader. Concurrent ones share entries. One with conditions is sent once, because a
  * repetition could conflict with the first attempt. Call it on the node's lane; it blocks on the disk.
  *
  * @param group sends the unconditional commits
@@ -39,24 +40,23 @@ public record CommitSender(
         RatisEngine engine,
         GroupCommit group,
         CommitQueue conditional,
-        PinStorage storage,
         RecordStorage records,
         RecordReads reads,
         Duration timeout) {
     /** Does what {@link org.pinion.spi.records.RecordCommits#commit} specifies, but may also throw. */
     public CompletionStage<Outcome> send(RecordCommit commit) {
-        ConditionalCommit request = ConditionalCommit.of(commit, storage.codec());
+        List<RecordChange> changes = RecordChange.of(commit);
         boolean local = commit.durability() == RecordCommit.Durability.LOCAL;
-        records.checkSpace(request.records(), request.writesPin());
-        if (commit.conditions().isEmpty() && commit.pins().isEmpty()) {
-            return group.submit(new RecordCommand(request.records(), local, records.isUrgent(request.records())))
+        records.checkSpace(changes);
+        boolean isUrgent = records.isUrgent(changes);
+        if (commit.conditions().isEmpty()) {
+            return group.submit(new RecordCommand(changes, local, isUrgent))
                     .thenApply(done -> Outcome.STORED_AT_MAJORITY);
         }
         requireLeader(engine);
-        // Pins have conditions of their own, and a withdrawal overtakes at a full member only as a whole entry.
-        boolean alone = !request.pins().isEmpty() || records.isUrgent(request.records());
+        // A withdrawal overtakes at a full member only as a whole entry.
         return conditional
-                .submit(request, alone)
+                .submit(new ConditionalCommit(commit.conditions(), changes), isUrgent)
                 .thenCompose(verdict -> outcome(verdict.index(), verdict.isAccepted(), local));
     }
 

@@ -17,12 +17,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommand;
-import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RequestId;
@@ -67,14 +64,6 @@ public final class LeaderPinWrites {
         unapplied.requireLeader();
         CompletableFuture<Long> committed = engine.commit(id, LogCommand.encode(changes));
         return track(changes, committed).thenApply(index -> new ConditionalResponse(index, accepted));
-    }
-
-    /** Runs {@code append}, which has to append the commit's entry, if the conditions of all its pins hold. Returns its result. */
-    synchronized Optional<CompletableFuture<Long>> appendIfUnchanged(
-            ConditionalCommit commit, Supplier<CompletableFuture<Long>> append) {
-        return commit.holdsForPins(storage, unapplied.keys())
-                ? Optional.of(track(commit.entry().pins(), append.get()))
-                : Optional.empty();
     }
 
     private CompletableFuture<Long> track(List<PinCommand> changes, CompletableFuture<Long> committed) {

@@ -18,26 +18,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommit;
-import org.pinion.consensus.raft.log.EntryChanges;
+import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RecordName;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.spi.datastore.Datastore;
 
 /**
- * Appends all changes of records at the leader, and checks the conditional ones under the same lock. A commit with pins also takes the lock of
- * {@link LeaderPinWrites}, after this one. Thread-safe; methods block on the disk.
+ * Appends all changes of records at the leader, and checks the conditional ones under the same lock. Thread-safe; methods block on the disk.
  */
 public final class LeaderRecordWrites {
     private final RatisEngine engine;
     private final Datastore store;
-    private final LeaderPinWrites pinWrites;
     private final Duration timeout;
     private final UnappliedChanges<RecordName> unapplied;
 
@@ -46,10 +43,9 @@ public final class LeaderRecordWrites {
 
     private long requests;
 
-    public LeaderRecordWrites(RatisEngine engine, Datastore store, LeaderPinWrites pinWrites, Duration timeout) {
+    public LeaderRecordWrites(RatisEngine engine, Datastore store, Duration timeout) {
         this.engine = engine;
         this.store = store;
-        this.pinWrites = pinWrites;
         this.timeout = timeout;
         unapplied = new UnappliedChanges<>(engine);
     }
@@ -63,20 +59,14 @@ public final class LeaderRecordWrites {
     /**
      * Appends the commits whose conditions hold as one entry. For its conditions, those before a commit count as unapplied. Throws {@code
      * UNAVAILABLE} unless this peer is a ready leader.
-     *
-     * @param group a commit with pins comes alone
      */
     public synchronized CompletableFuture<ConditionalResponse> commit(List<ConditionalCommit> group) {
-        if (group.size() > 1 && group.stream().anyMatch(commit -> !commit.pins().isEmpty())) {
-            throw new IllegalArgumentException(
-                    "a commit with pins shares its request with " + (group.size() - 1) + " others");
-        }
         List<RecordName> changing = new ArrayList<>(unapplied.keys());
         List<RecordChange> records = new ArrayList<>();
         BitSet accepted = new BitSet();
         for (int i = 0; i < group.size(); i++) {
             ConditionalCommit commit = group.get(i);
-            if (commit.holdsForRecords(store, changing)) {
+            if (commit.holds(store, changing)) {
                 accepted.set(i);
                 records.addAll(commit.records());
                 commit.records().forEach(change -> changing.add(RecordName.of(change)));
@@ -85,18 +75,10 @@ public final class LeaderRecordWrites {
         if (accepted.isEmpty()) {
             return unapplied.rejection(timeout);
         }
-        ConditionalCommit first = group.get(0);
-        Optional<CompletableFuture<Long>> committed = first.pins().isEmpty()
-                ? Optional.of(append(new EntryChanges(List.of(), records)))
-                : pinWrites.appendIfUnchanged(first, () -> append(first.entry()));
-        return committed
-                .map(stage -> stage.thenApply(index -> new ConditionalResponse(index, accepted)))
-                .orElseGet(() -> unapplied.rejection(timeout));
-    }
-
-    private CompletableFuture<Long> append(EntryChanges entry) {
         unapplied.requireLeader();
-        return track(entry.records(), engine.commit(new RequestId(client, ++requests), entry.encode()));
+        byte[] entry = LogCommand.encode(List.of(new RecordCommand(records, true, false)));
+        return track(records, engine.commit(new RequestId(client, ++requests), entry))
+                .thenApply(index -> new ConditionalResponse(index, accepted));
     }
 
     private CompletableFuture<Long> track(List<RecordChange> changes, CompletableFuture<Long> committed) {

@@ -45,7 +45,7 @@ public final class HistoryPruning {
     private HistoryPruning() {}
 
     /**
-     * The changes that are due. Their order matters to peers of earlier releases, which apply them one by one.
+     * The changes that are due. Their order matters, because a commit may take only the first of them.
      *
      * @param reach how long released versions stay, so that a restore finds them
      */

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @spec bundles/names/common/README.md "Inherited settings"
  */
 public record Inheritance(Set<Setting> settings, boolean isPending) {
-    /** Everything was chosen. The rows of earlier releases count as that. */
+    /** Everything was chosen. A row that lists no settings counts as that. */
     public static final Inheritance NONE = new Inheritance(Set.of(), false);
 
     /** Nothing was chosen, as in a rollback. */

@@ -35,7 +35,7 @@ import org.pinion.spi.Pin;
  * @param owner the user against whose quota it counts; empty for none
  * @param reservedBytes what its attempt had reserved of that quota; 0 if it needed no reservation
  * @param records the signed IPNS records by IPNS name; empty for a follow
- * @param details null for a follow, and if an earlier release published it; see {@link VersionHistory#details}
+ * @param details null for a follow, and if the row has none; see {@link VersionHistory#details}
  */
 public record NameVersion(
         String id,
@@ -52,10 +52,10 @@ public record NameVersion(
         @Nullable VersionDetails details,
         VersionNotes notes)
         implements NameRow {
-    /** The details are stored among the records: an earlier release that renews a version keeps those, and drops unknown fields. */
+    /** The details are stored among the records. */
     private static final String DETAILS = "details";
 
-    /** For the same reason, a policy with metadata is stored there too, and so are its {@link Inheritance} and the notes. */
+    /** A policy with metadata is stored there too, and so are its {@link Inheritance} and the notes. */
     private static final String POLICY = "policy";
 
     private static final String NOTES = "notes";

@@ -45,6 +45,7 @@ public record VersionEnd(String id, Instant time, Cause cause) implements NameRo
         return cause == Cause.OWNER || cause == Cause.REPLACED;
     }
 
+    /** A row without a cause says only whether the owner has unpinned it. */
     static VersionEnd read(String id, Map<?, ?> row) {
         Instant time = RowFields.time(row, "time");
         return Stream.of(Cause.values())
@@ -56,6 +57,6 @@ public record VersionEnd(String id, Instant time, Cause cause) implements NameRo
 
     @Override
     public Map<String, Object> row() {
-        return Map.of("time", time.toEpochMilli(), "by_owner", byOwner(), "cause", cause.name());
+        return Map.of("time", time.toEpochMilli(), "cause", cause.name());
     }
 }

@@ -122,7 +122,7 @@ public record VersionPolicy(int keep, Duration ttl, PinOptions terms, Inheritanc
                 places);
     }
 
-    /** The stored form of its inheritance; null if there is none. It has {@code keep}, in whose own field earlier releases read the limit. */
+    /** The stored form of its inheritance; null if there is none. It has {@code keep}, because the row's own field has the limit. */
     byte @Nullable [] encodeInheritance() {
         if (inheritance.equals(Inheritance.NONE) && places == 0) {
             return null;
