@@ -42,10 +42,6 @@
       <artifactId>org.pinion.libp2p.api</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.itests.testkit</artifactId>
       <scope>test</scope>

@@ -201,7 +201,6 @@
     <feature>pinion-exec</feature>
     <feature>pinion-libp2p-host</feature>
     <feature>pinion-libp2p-gossipsub</feature>
-    <feature>pinion-jackson</feature>
     <feature>pinion-toolkit</feature>
     <bundle start-level="75">mvn:org.pinion/org.pinion.cluster/${project.version}</bundle>
     <capability>osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.pinion.libp2p.api.Host,org.pinion.libp2p.api.PubSub"</capability>

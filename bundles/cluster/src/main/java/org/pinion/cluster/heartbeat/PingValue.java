@@ -13,19 +13,13 @@
  */
 package org.pinion.cluster.heartbeat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.health.Problem;
 
@@ -62,7 +57,6 @@ public record PingValue(
 
     private static final int MAX_PROBLEMS = 16;
     private static final int MAX_PROBLEM_CHARS = 512;
-    private static final JsonFactory JSON = new JsonFactory();
     private static final String SINCE = "problems_since";
     private static final String PROBLEM_TEXT = ": ";
 
@@ -129,46 +123,27 @@ public record PingValue(
         return profile.cluster().equals(cut(cluster));
     }
 
-    /** It uses Jackson's streaming classes, because an idle peer must not load its mapper. */
     public String toJson() {
-        StringWriter json = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(json)) {
-            out.writeStartObject();
-            write(out, "peer_name", peername);
-            write(out, "ipfs_id", Objects.toString(ipfsId, ""));
-            write(out, "ipfs_addresses", ipfsAddresses);
-            write(out, "problems", withCodes(problems));
-            write(out, SINCE, withCodes(since));
-            write(out, REACHABILITY, reachability);
-            if (!profile.cluster().isEmpty()) {
-                write(out, CLUSTER, cut(profile.cluster()));
-                write(out, ROLE, profile.role().text());
-                write(out, REPINNING, profile.repins() ? ON : "off");
-            }
-            write(out, AUTHENTICATION, profile.authenticates() ? ON : "");
-            write(out, RECEIPTS, profile.issuesReceipts() ? ON : "");
-            write(out, SETTINGS, profile.settings());
-            write(out, JOBS, profile.jobs());
-            write(out, RUN, profile.run());
-            write(out, REMOVALS, profile.removals());
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("peer_name", peername);
+        json.put("ipfs_id", Objects.toString(ipfsId, ""));
+        json.put("ipfs_addresses", ipfsAddresses);
+        json.put("problems", withCodes(problems));
+        json.put(SINCE, withCodes(since));
+        json.put(REACHABILITY, reachability);
+        if (!profile.cluster().isEmpty()) {
+            json.put(CLUSTER, cut(profile.cluster()));
+            json.put(ROLE, profile.role().text());
+            json.put(REPINNING, profile.repins() ? ON : "off");
         }
-        return json.toString();
-    }
-
-    private static void write(JsonGenerator out, String key, String text) throws IOException {
-        if (!text.isEmpty()) {
-            out.writeStringField(key, text);
-        }
-    }
-
-    private static void write(JsonGenerator out, String key, List<?> items) throws IOException {
-        if (!items.isEmpty()) {
-            out.writeFieldName(key);
-            out.writeArray(items.stream().map(Object::toString).toArray(String[]::new), 0, items.size());
-        }
+        json.put(AUTHENTICATION, profile.authenticates() ? ON : "");
+        json.put(RECEIPTS, profile.issuesReceipts() ? ON : "");
+        json.put(SETTINGS, profile.settings());
+        json.put(JOBS, profile.jobs());
+        json.put(RUN, profile.run());
+        json.put(REMOVALS, profile.removals());
+        json.values().removeAll(List.of("", List.of()));
+        return PlainJson.text(json, "");
     }
 
     private static List<String> withCodes(Map<String, ?> byCode) {
@@ -190,9 +165,9 @@ public record PingValue(
     }
 
     private static PingValue parseUncached(String json) {
-        try (JsonParser in = JSON.createParser(json)) {
-            return Fields.read(in).toValue();
-        } catch (IOException | IllegalArgumentException malformed) {
+        try {
+            return new Fields(PlainJson.readObject(json.getBytes(StandardCharsets.UTF_8))).toValue();
+        } catch (IllegalArgumentException malformed) {
             return UNKNOWN;
         }
     }
@@ -221,29 +196,16 @@ public record PingValue(
         }
     }
 
-    /** The strings of a JSON object by key. Arrays are flattened, and other values are skipped. */
-    private record Fields(Map<String, List<String>> byKey) {
-        static Fields read(JsonParser in) throws IOException {
-            Map<String, List<String>> byKey = new HashMap<>();
-            in.nextToken();
-            for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
-                List<String> texts = new ArrayList<>();
-                do {
-                    if (in.nextToken() == JsonToken.VALUE_STRING) {
-                        texts.add(in.getText());
-                    }
-                } while (in.getParsingContext().getNestingDepth() > 1);
-                byKey.put(key, texts);
-            }
-            return new Fields(byKey);
-        }
-
+    /** The fields of a ping. One of another type counts as missing. */
+    private record Fields(Map<String, ?> byKey) {
         private List<String> list(String key) {
-            return byKey.getOrDefault(key, List.of());
+            return byKey.get(key) instanceof List<?> items
+                    ? items.stream().map(String::valueOf).toList()
+                    : List.of();
         }
 
         private String text(String key) {
-            return list(key).isEmpty() ? "" : list(key).get(0);
+            return byKey.get(key) instanceof String text ? text : "";
         }
 
         PingValue toValue() {
