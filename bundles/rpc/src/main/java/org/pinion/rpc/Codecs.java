@@ -122,11 +122,11 @@ final class Codecs {
         public Version read(MsgIn in) throws IOException {
             String[] version = {""};
             in.fields(List.of("v"), name -> {
-                if (!name.equals("v")) {
-                    return false;
+                if (name.equals("v")) {
+                    version[0] = in.text();
+                } else {
+                    in.skip();
                 }
-                version[0] = in.text();
-                return true;
             });
             return new Version(version[0]);
         }
@@ -147,11 +147,11 @@ final class Codecs {
         public SharedSettings read(MsgIn in) throws IOException {
             SortedMap<String, String> values = new TreeMap<>();
             in.fields(List.of("s"), name -> {
-                if (!name.equals("s")) {
-                    return false;
+                if (name.equals("s")) {
+                    values.putAll(in.texts());
+                } else {
+                    in.skip();
                 }
-                values.putAll(in.texts());
-                return true;
             });
             return new SharedSettings(values);
         }
@@ -178,11 +178,8 @@ final class Codecs {
                 switch (name) {
                     case "r" -> bytes[0] = in.integer();
                     case "s" -> bytes[1] = in.integer();
-                    default -> {
-                        return false;
-                    }
+                    default -> in.skip();
                 }
-                return true;
             });
             return new RepoStat(bytes[0], bytes[1]);
         }
@@ -211,11 +208,8 @@ final class Codecs {
                     case "d" -> fields.data = in.bytes();
                     case "c" -> fields.cid = in.cid();
                     case "s" -> fields.size = in.integer();
-                    default -> {
-                        return false;
-                    }
+                    default -> in.skip();
                 }
-                return true;
             });
             return new NodeWithMeta(fields.data, required(fields.cid, "the block's cid"), fields.size);
         }
@@ -262,11 +256,8 @@ final class Codecs {
                     case "e" -> fields.error = in.text();
                     case "m" -> fields.more += in.integer();
                     case "h" -> fields.heldBack = in.integer();
-                    default -> {
-                        return false;
-                    }
+                    default -> in.skip();
                 }
-                return true;
             });
             return new RepoGc(
                     required(fields.peer, "the peer"),
@@ -283,11 +274,8 @@ final class Codecs {
                 switch (name) {
                     case "k" -> fields.cid = in.cid();
                     case "e" -> fields.error = in.text();
-                    default -> {
-                        return false;
-                    }
+                    default -> in.skip();
                 }
-                return true;
             });
             return new RepoGc.Removed(fields.cid, fields.error);
         }

@@ -83,11 +83,8 @@ final class Frames {
             switch (name) {
                 case "Name" -> names[0] = in.text(MAX_NAME_BYTES);
                 case "Method" -> names[1] = in.text(MAX_NAME_BYTES);
-                default -> {
-                    return false;
-                }
+                default -> in.skip();
             }
-            return true;
         });
         return new ServiceId(names[0], names[1]);
     }
@@ -111,11 +108,8 @@ final class Frames {
             switch (name) {
                 case "Error" -> error[0] = in.text();
                 case "ErrType" -> type[0] = in.smallInteger();
-                default -> {
-                    return false;
-                }
+                default -> in.skip();
             }
-            return true;
         });
         return new Response(error[0], type[0]);
     }

@@ -86,8 +86,8 @@ final class MsgIn implements Closeable {
     /** Takes one field of a map, and reads its value. */
     @FunctionalInterface
     interface Field {
-        /** Returns false when the name is not known: the value is skipped then. */
-        boolean read(String name) throws IOException;
+        /** Reads the value, or calls {@link MsgIn#skip} if the name is not known. */
+        void read(String name) throws IOException;
     }
 
     /** Whether nothing more comes. */
@@ -114,7 +114,9 @@ final class MsgIn implements Closeable {
             if (type == ValueType.ARRAY && !names.isEmpty()) {
                 int values = limited(in.unpackArrayHeader(), "values of a structure");
                 for (int i = 0; i < values; i++) {
-                    if (i >= names.size() || !field.read(names.get(i))) {
+                    if (i < names.size()) {
+                        field.read(names.get(i));
+                    } else {
                         skip();
                     }
                 }
@@ -125,9 +127,7 @@ final class MsgIn implements Closeable {
             }
             int count = limited(in.unpackMapHeader(), "map fields");
             for (int i = 0; i < count; i++) {
-                if (!field.read(text())) {
-                    skip();
-                }
+                field.read(text());
             }
             return true;
         });
@@ -136,10 +136,7 @@ final class MsgIn implements Closeable {
     /** A map with text keys and text values. */
     SortedMap<String, String> texts() throws IOException {
         SortedMap<String, String> texts = new TreeMap<>();
-        fields(name -> {
-            texts.put(name, text());
-            return true;
-        });
+        fields(name -> texts.put(name, text()));
         return texts;
     }
 

@@ -85,11 +85,8 @@ final class PeerInfoCodec implements Codec<PeerInfo> {
                 case "i" -> fields.id = in.peerId();
                 case "a" -> fields.addresses = in.multiaddrs();
                 case "e" -> fields.error = in.text();
-                default -> {
-                    return false;
-                }
+                default -> in.skip();
             }
-            return true;
         });
         return new IpfsId(fields.id, fields.addresses, fields.error);
     }
@@ -106,7 +103,7 @@ final class PeerInfoCodec implements Codec<PeerInfo> {
         private @Nullable IpfsId ipfs;
         private String peername = "";
 
-        boolean read(String name, MsgIn in) throws IOException {
+        void read(String name, MsgIn in) throws IOException {
             switch (name) {
                 case "i" -> id = in.peerId();
                 case "a" -> addresses = in.multiaddrs();
@@ -118,11 +115,8 @@ final class PeerInfoCodec implements Codec<PeerInfo> {
                 case "e" -> error = in.text();
                 case "ip" -> ipfs = readIpfs(in);
                 case "pn" -> peername = in.text();
-                default -> {
-                    return false;
-                }
+                default -> in.skip();
             }
-            return true;
         }
     }
 }

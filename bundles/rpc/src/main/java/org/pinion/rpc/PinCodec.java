@@ -59,7 +59,7 @@ final class PinCodec implements Codec<Pin> {
     @Override
     public Pin read(MsgIn in) throws IOException {
         Fields fields = new Fields();
-        in.fields(NAMES, name -> fields.option(name, in) || fields.own(name, in));
+        in.fields(NAMES, name -> fields.read(name, in));
         return new Pin(
                 Codecs.required(fields.cid, "the pin's cid"),
                 PinType.ofBit(fields.type),
@@ -86,7 +86,7 @@ final class PinCodec implements Codec<Pin> {
         private @Nullable Cid reference;
         private @Nullable Instant timestamp;
 
-        boolean option(String name, MsgIn in) throws IOException {
+        void read(String name, MsgIn in) throws IOException {
             switch (name) {
                 case "rn" -> min = in.smallInteger();
                 case "rx" -> max = in.smallInteger();
@@ -98,26 +98,14 @@ final class PinCodec implements Codec<Pin> {
                 case "m" -> options.metadata(in.texts());
                 case "pu" -> options.pinUpdate(in.cid());
                 case "g" -> options.origins(in.multiaddrs());
-                default -> {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        boolean own(String name, MsgIn in) throws IOException {
-            switch (name) {
                 case "c" -> cid = in.cid();
                 case "t" -> type = in.integer();
                 case "a" -> allocations = in.peerIds();
                 case "d" -> maxDepth = in.smallInteger();
                 case "r" -> reference = in.cid();
                 case "i" -> timestamp = in.time();
-                default -> {
-                    return false;
-                }
+                default -> in.skip();
             }
-            return true;
         }
     }
 }

@@ -60,7 +60,7 @@ final class PinInfoCodec implements Codec<PinInfo> {
     @Override
     public PinInfo read(MsgIn in) throws IOException {
         Fields fields = new Fields();
-        in.fields(NAMES, name -> fields.pin(name, in) || fields.status(name, in));
+        in.fields(NAMES, name -> fields.read(name, in));
         return fields.info();
     }
 
@@ -136,7 +136,7 @@ final class PinInfoCodec implements Codec<PinInfo> {
                     priority);
         }
 
-        boolean pin(String field, MsgIn in) throws IOException {
+        void read(String field, MsgIn in) throws IOException {
             switch (field) {
                 case "c" -> cid = in.cid();
                 case "m" -> name = in.text();
@@ -145,14 +145,11 @@ final class PinInfoCodec implements Codec<PinInfo> {
                 case "g" -> origins = in.multiaddrs();
                 case "t" -> created = in.time();
                 case "md" -> metadata = in.texts();
-                default -> {
-                    return false;
-                }
+                default -> status(field, in);
             }
-            return true;
         }
 
-        boolean status(String field, MsgIn in) throws IOException {
+        private void status(String field, MsgIn in) throws IOException {
             switch (field) {
                 case "pn" -> peername = in.text();
                 case "i" -> ipfsPeerId = in.peerId();
@@ -163,11 +160,11 @@ final class PinInfoCodec implements Codec<PinInfo> {
                 case "a" -> attempts = in.smallInteger();
                 case "y" -> priority = in.bool();
                 default -> {
-                    return false;
+                    in.skip();
+                    return;
                 }
             }
             same = null;
-            return true;
         }
     }
 }

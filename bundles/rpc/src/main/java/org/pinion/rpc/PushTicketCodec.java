@@ -44,11 +44,8 @@ final class PushTicketCodec implements Codec<PushTicket> {
                 case "i" -> fields.node = in.peerId();
                 case "a" -> fields.addresses = in.multiaddrs();
                 case "s" -> fields.secret = in.text();
-                default -> {
-                    return false;
-                }
+                default -> in.skip();
             }
-            return true;
         });
         return new PushTicket(Codecs.required(fields.node, "the node of a ticket"), fields.addresses, fields.secret);
     }

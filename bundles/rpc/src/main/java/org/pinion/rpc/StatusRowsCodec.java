@@ -123,7 +123,7 @@ final class StatusRowsCodec implements Codec<StatusRows> {
             }
             PinInfoCodec.Fields fields =
                     rows.isEmpty() ? new PinInfoCodec.Fields() : new PinInfoCodec.Fields(rows.get(rows.size() - 1));
-            element.fields(name -> fields.pin(name, element) || fields.status(name, element));
+            element.fields(name -> fields.read(name, element));
             rows.add(fields.info());
             return true;
         });

@@ -159,11 +159,8 @@ class DialectTest {
                 case "n" -> fields.put(name, in.text());
                 case "e" -> fields.put(name, in.integer());
                 case "d" -> fields.put(name, in.bool());
-                default -> {
-                    return false;
-                }
+                default -> in.skip();
             }
-            return true;
         });
         return fields;
     }

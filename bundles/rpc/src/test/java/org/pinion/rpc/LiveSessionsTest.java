@@ -174,11 +174,11 @@ class LiveSessionsTest {
         ServiceId[] id = {new ServiceId("", "")};
         MsgIn in = in(received);
         in.fields(name -> {
-            if (!name.equals("Service")) {
-                return false;
+            if (name.equals("Service")) {
+                id[0] = Frames.readServiceId(in);
+            } else {
+                in.skip();
             }
-            id[0] = Frames.readServiceId(in);
-            return true;
         });
         return id[0];
     }
