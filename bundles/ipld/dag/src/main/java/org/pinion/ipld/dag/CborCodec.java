@@ -13,7 +13,6 @@
  */
 package org.pinion.ipld.dag;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -41,10 +40,7 @@ final class CborCodec implements BlockCodec {
 
     @Override
     public @Nullable Object decode(byte[] block) {
-        CborReader in = reader(block).limited();
-        Object value = in.value(0);
-        in.end();
-        return value;
+        return reader(block).limited().document();
     }
 
     @Override
@@ -56,14 +52,7 @@ final class CborCodec implements BlockCodec {
 
     @Override
     public List<Cid> links(byte[] block) {
-        if (!dag) {
-            return List.of();
-        }
-        CborReader in = reader(block);
-        List<Cid> links = new ArrayList<>();
-        in.skip(0, links);
-        in.end();
-        return links;
+        return dag ? reader(block).links() : List.of();
     }
 
     private CborReader reader(byte[] block) {

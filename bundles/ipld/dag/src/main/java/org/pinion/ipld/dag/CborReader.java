@@ -80,8 +80,7 @@ final class CborReader {
     void validate() {
         CborReader copy = fork();
         copy.skipChecksKeys = true;
-        copy.skip(0, new ArrayList<>());
-        copy.end();
+        copy.links();
     }
 
     /** Reads a value, but keeps of a list or a map only its kind and the links in it. */
@@ -130,6 +129,22 @@ final class CborReader {
         CborReader fork = new CborReader(in, dialect);
         fork.at = at;
         return fork;
+    }
+
+    /** Reads a whole block. */
+    @Nullable
+    Object document() {
+        Object value = value(0);
+        end();
+        return value;
+    }
+
+    /** Returns the links of a whole block. */
+    List<Cid> links() {
+        List<Cid> links = new ArrayList<>();
+        skip(0, links);
+        end();
+        return links;
     }
 
     private void countValue() {

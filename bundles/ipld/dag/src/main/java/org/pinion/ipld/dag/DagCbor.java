@@ -13,7 +13,6 @@
  */
 package org.pinion.ipld.dag;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,10 +54,7 @@ public final class DagCbor {
      * @throws IllegalArgumentException if the bytes are not dag-cbor, too long or nested too deeply
      */
     public static @Nullable Object decode(byte[] encoded) {
-        CborReader in = new CborReader(DataModel.checkSize("dag-cbor", encoded));
-        Object value = in.value(0);
-        in.end();
-        return value;
+        return new CborReader(DataModel.checkSize("dag-cbor", encoded)).document();
     }
 
     /**
@@ -67,11 +63,7 @@ public final class DagCbor {
      * @throws IllegalArgumentException as {@link #decode(byte[])}
      */
     public static List<Cid> links(byte[] encoded) {
-        CborReader in = new CborReader(DataModel.checkSize("dag-cbor", encoded));
-        List<Cid> links = new ArrayList<>();
-        in.skip(0, links);
-        in.end();
-        return links;
+        return new CborReader(DataModel.checkSize("dag-cbor", encoded)).links();
     }
 
     /** Encodes links under the names "0", "1", … as in a shard of a cluster DAG. */

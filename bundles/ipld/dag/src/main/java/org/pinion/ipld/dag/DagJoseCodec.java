@@ -72,9 +72,7 @@ final class DagJoseCodec implements BlockCodec {
 
     @Override
     public Object decode(byte[] block) {
-        CborReader in = reader(block).limited();
-        Object stored = in.value(0);
-        in.end();
+        Object stored = reader(block).limited().document();
         return valueOf(DataModel.expect(Map.class, stored, "a dag-jose block"));
     }
 

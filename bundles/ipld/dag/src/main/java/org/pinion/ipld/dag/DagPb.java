@@ -17,11 +17,11 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.pinion.ipld.dag.protobuf.Proto;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -39,6 +39,7 @@ public final class DagPb {
     /** Longest node that is decoded; twice what bitswap carries. */
     public static final int MAX_NODE_BYTES = 4 << 20;
 
+    private static final int USUAL_LINK_BYTES = 64;
     private static final int TAG_DATA = (1 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int TAG_LINK = (2 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int TAG_CID = (1 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
@@ -50,32 +51,21 @@ public final class DagPb {
 
     /** Encodes a node; links with equal names keep their order. */
     public static byte[] encode(PbNode node) {
-        List<PbLink> links = sorted(node.links());
-        List<RawLink> raw = new ArrayList<>(links.size());
-        int size = 0;
-        for (PbLink link : links) {
-            RawLink next = RawLink.of(link);
-            raw.add(next);
-            size += 1 + CodedOutputStream.computeUInt32SizeNoTag(next.size) + next.size;
-        }
         byte[] data = node.data();
-        if (data != null) {
-            size += 1 + CodedOutputStream.computeUInt32SizeNoTag(data.length) + data.length;
-        }
-        byte[] encoded = new byte[size];
-        CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-        try {
-            for (RawLink link : raw) {
-                link.writeTo(out);
+        return Proto.write(USUAL_LINK_BYTES * (node.links().size() + 1) + (data == null ? 0 : data.length), out -> {
+            for (PbLink link : sorted(node.links())) {
+                byte[] cid = link.cid().bytes();
+                byte[] name = link.name().getBytes(StandardCharsets.UTF_8);
+                out.writeUInt32NoTag(TAG_LINK);
+                out.writeUInt32NoTag(CodedOutputStream.computeByteArraySize(1, cid)
+                        + CodedOutputStream.computeByteArraySize(2, name)
+                        + CodedOutputStream.computeUInt64Size(3, link.tsize()));
+                out.writeByteArray(1, cid);
+                out.writeByteArray(2, name);
+                out.writeUInt64(3, link.tsize());
             }
-            if (data != null) {
-                out.writeByteArray(1, data);
-            }
-            out.checkNoSpaceLeft();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the computed size of a dag-pb node was wrong", e);
-        }
-        return encoded;
+            Proto.writeIfPresent(out, 1, data);
+        });
     }
 
     /**
@@ -157,34 +147,5 @@ public final class DagPb {
             }
         }
         return links;
-    }
-
-    /** A link with its strings turned to bytes, so that its size is known before it is written. */
-    private static final class RawLink {
-        private final byte[] cid;
-        private final byte[] name;
-        private final long tsize;
-        private final int size;
-
-        private RawLink(byte[] cid, byte[] name, long tsize) {
-            this.cid = cid;
-            this.name = name;
-            this.tsize = tsize;
-            this.size = CodedOutputStream.computeByteArraySize(1, cid)
-                    + CodedOutputStream.computeByteArraySize(2, name)
-                    + CodedOutputStream.computeUInt64Size(3, tsize);
-        }
-
-        static RawLink of(PbLink link) {
-            return new RawLink(link.cid().bytes(), link.name().getBytes(StandardCharsets.UTF_8), link.tsize());
-        }
-
-        void writeTo(CodedOutputStream out) throws IOException {
-            out.writeUInt32NoTag(TAG_LINK);
-            out.writeUInt32NoTag(size);
-            out.writeByteArray(1, cid);
-            out.writeByteArray(2, name);
-            out.writeUInt64(3, tsize);
-        }
     }
 }

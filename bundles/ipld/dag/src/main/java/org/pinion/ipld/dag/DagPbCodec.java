@@ -13,12 +13,7 @@
  */
 package org.pinion.ipld.dag;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,6 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -66,16 +63,9 @@ final class DagPbCodec implements BlockCodec {
     public Object decode(byte[] block) {
         // DagPb validates the block; the second pass only has to see which fields are present.
         byte[] data = DagPb.decode(block).data();
-        List<Object> links = new ArrayList<>();
+        List<Map<String, Object>> links;
         try {
-            CodedInputStream in = CodedInputStream.newInstance(block);
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                if (WireFormat.getTagFieldNumber(tag) == LINK) {
-                    links.add(decodeLink(CodedInputStream.newInstance(in.readByteArray())));
-                } else {
-                    in.skipField(tag);
-                }
-            }
+            links = ProtoMessage.of(block).messages(LINK, DagPbCodec::decodeLink);
         } catch (IOException e) {
             throw new IllegalArgumentException("bad dag-pb node: " + e.getMessage(), e);
         }
@@ -87,17 +77,15 @@ final class DagPbCodec implements BlockCodec {
         return node;
     }
 
-    private static Map<String, Object> decodeLink(CodedInputStream in) throws IOException {
+    private static Map<String, Object> decodeLink(ProtoMessage fields) throws IOException {
         Map<String, Object> link = new LinkedHashMap<>();
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            switch (WireFormat.getTagFieldNumber(tag)) {
-                case HASH -> link.put("Hash", Cid.ofBytes(in.readByteArray()));
-                case NAME -> link.put("Name", LosslessUtf8.decode(in.readByteArray()));
-                default -> {
-                    long size = in.readRawVarint64();
-                    link.put("Tsize", size >= 0 ? (Object) size : new BigInteger(Long.toUnsignedString(size)));
-                }
-            }
+        link.put("Hash", Cid.ofBytes(fields.bytes(HASH)));
+        if (fields.has(NAME)) {
+            link.put("Name", LosslessUtf8.decode(fields.bytes(NAME)));
+        }
+        if (fields.hasNumber(TSIZE)) {
+            long size = fields.number(TSIZE, 0);
+            link.put("Tsize", size >= 0 ? (Object) size : new BigInteger(Long.toUnsignedString(size)));
         }
         return link;
     }
@@ -112,7 +100,7 @@ final class DagPbCodec implements BlockCodec {
             links.add(DataModel.expect(Map.class, link, "a dag-pb link"));
         }
         links.sort(Comparator.comparing(DagPbCodec::nameOf, Arrays::compareUnsigned));
-        return message(out -> {
+        return Proto.write(out -> {
             for (Map<?, ?> link : links) {
                 out.writeByteArray(LINK, encodeLink(link));
             }
@@ -125,7 +113,7 @@ final class DagPbCodec implements BlockCodec {
     private static byte[] encodeLink(Map<?, ?> link) {
         DataModel.checkKeys(link, List.of("Hash", "Name", "Tsize"), "a dag-pb link");
         Cid target = DataModel.expect(Cid.class, link.get("Hash"), "Hash of a dag-pb link");
-        return message(out -> {
+        return Proto.write(out -> {
             out.writeByteArray(HASH, target.bytes());
             if (link.containsKey("Name")) {
                 out.writeByteArray(NAME, nameOf(link));
@@ -150,21 +138,5 @@ final class DagPbCodec implements BlockCodec {
             return ((Number) size).longValue();
         }
         throw new IllegalArgumentException("Tsize of a dag-pb link must be an integer from 0 to 2^64-1: " + size);
-    }
-
-    private interface Fields {
-        void writeTo(CodedOutputStream out) throws IOException;
-    }
-
-    private static byte[] message(Fields fields) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, 128);
-        try {
-            fields.writeTo(out);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
-        return bytes.toByteArray();
     }
 }

@@ -15,6 +15,7 @@ package org.pinion.ipld.multiformats;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
@@ -42,7 +43,7 @@ final class Ecdsa {
 
     static PublicKey publicKey(byte[] pkix) {
         try {
-            return publicKey(JdkKeys.factory("EC").generatePublic(new X509EncodedKeySpec(pkix)), pkix.clone());
+            return publicKey(KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(pkix)), pkix.clone());
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("ECDSA public key cannot be read: " + e.getMessage(), e);
         }
@@ -63,7 +64,7 @@ final class Ecdsa {
             byte[] pkcs8 = new PrivateKeyInfo(algorithm, parsed).getEncoded("DER");
             byte[] pkix = new SubjectPublicKeyInfo(algorithm, publicPoint(parsed, (ASN1ObjectIdentifier) curve))
                     .getEncoded("DER");
-            java.security.PrivateKey key = JdkKeys.factory("EC").generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+            java.security.PrivateKey key = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
             return new JdkKeys.Private(sec1.clone(), publicKey(pkix), key, SIGNATURE);
         } catch (GeneralSecurityException | IOException | IllegalStateException e) {
             throw new IllegalArgumentException("ECDSA private key cannot be read: " + e.getMessage(), e);

@@ -14,16 +14,11 @@
 package org.pinion.ipld.multiformats;
 
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.Signature;
 
 /** What RSA and ECDSA share: keys whose signatures the JDK's providers make and verify. */
 final class JdkKeys {
     private JdkKeys() {}
-
-    static KeyFactory factory(String algorithm) throws GeneralSecurityException {
-        return KeyFactory.getInstance(algorithm);
-    }
 
     /** Verifies with {@code algorithm}. */
     static final class Public extends PublicKey {

@@ -16,6 +16,7 @@ package org.pinion.ipld.multiformats;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.interfaces.RSAPrivateCrtKey;
@@ -37,7 +38,8 @@ final class Rsa {
 
     static PublicKey publicKey(byte[] pkix) {
         try {
-            RSAPublicKey key = (RSAPublicKey) JdkKeys.factory("RSA").generatePublic(new X509EncodedKeySpec(pkix));
+            RSAPublicKey key =
+                    (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(pkix));
             return publicKey(key, pkix.clone());
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("RSA public key cannot be read: " + e.getMessage(), e);
@@ -60,10 +62,10 @@ final class Rsa {
         try {
             RSAPrivateKey parsed = RSAPrivateKey.getInstance(ASN1Sequence.fromByteArray(pkcs1));
             check(parsed);
-            RSAPublicKey publicKey = (RSAPublicKey) JdkKeys.factory("RSA")
+            RSAPublicKey publicKey = (RSAPublicKey) KeyFactory.getInstance("RSA")
                     .generatePublic(new RSAPublicKeySpec(parsed.getModulus(), parsed.getPublicExponent()));
             PublicKey checked = publicKey(publicKey, publicKey.getEncoded());
-            java.security.PrivateKey key = JdkKeys.factory("RSA")
+            java.security.PrivateKey key = KeyFactory.getInstance("RSA")
                     .generatePrivate(new RSAPrivateCrtKeySpec(
                             parsed.getModulus(),
                             parsed.getPublicExponent(),

@@ -23,14 +23,4 @@ package org.pinion.libp2p.api;
  * @param streams opened by either side
  * @param writes how often this side sent bytes; one write may have several messages
  */
-public record Traffic(long inBytes, long outBytes, double inRate, double outRate, long streams, long writes) {
-    /** From who does not count writes. */
-    public Traffic(long inBytes, long outBytes, double inRate, double outRate, long streams) {
-        this(inBytes, outBytes, inRate, outRate, streams, 0);
-    }
-
-    /** From who does not count streams. */
-    public Traffic(long inBytes, long outBytes, double inRate, double outRate) {
-        this(inBytes, outBytes, inRate, outRate, 0);
-    }
-}
+public record Traffic(long inBytes, long outBytes, double inRate, double outRate, long streams, long writes) {}

@@ -13,16 +13,15 @@
  */
 package org.pinion.libp2p.bitswap;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
@@ -44,11 +43,6 @@ final class BitswapCodec {
     private static final int BYTES = 2;
 
     private BitswapCodec() {}
-
-    /** Writes the fields of a message. */
-    private interface Fields {
-        void write(CodedOutputStream out) throws IOException;
-    }
 
     // ---- writing ----
 
@@ -104,7 +98,7 @@ final class BitswapCodec {
     }
 
     private static byte[] wantList(BitswapMessage message) {
-        return write(out -> {
+        return Proto.write(out -> {
             for (Want want : message.wants()) {
                 out.writeByteArray(1, want(want));
             }
@@ -115,7 +109,7 @@ final class BitswapCodec {
     }
 
     private static byte[] want(Want want) {
-        return write(out -> {
+        return Proto.write(out -> {
             out.writeByteArray(1, want.cid().bytes());
             if (want.priority() != 0) {
                 out.writeInt32(2, want.priority());
@@ -133,24 +127,12 @@ final class BitswapCodec {
     }
 
     private static byte[] presence(Presence presence) {
-        return write(out -> {
+        return Proto.write(out -> {
             out.writeByteArray(1, presence.cid().bytes());
             if (!presence.have()) {
                 out.writeEnum(2, 1);
             }
         });
-    }
-
-    private static byte[] write(Fields fields) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
-        try {
-            CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
-            fields.write(out);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
     }
 
     // ---- reading ----
@@ -163,158 +145,51 @@ final class BitswapCodec {
      */
     static BitswapMessage decode(byte[] message, int maxBlockBytes) {
         try {
-            return new Reader(message, maxBlockBytes).message();
+            ProtoMessage fields = ProtoMessage.bounded(message, MAX_ELEMENTS);
+            List<Want> wants = new ArrayList<>();
+            List<Boolean> full = fields.messages(1, list -> {
+                wants.addAll(list.messages(1, BitswapCodec::readWant));
+                return list.flag(2);
+            });
+            List<Block> blocks = fields.list(2, data -> block(CidPrefix.V0, data, maxBlockBytes));
+            blocks.addAll(fields.messages(3, block -> block(readPrefix(block), block.bytes(2), maxBlockBytes)));
+            return new BitswapMessage(
+                    wants, full.contains(true), blocks, fields.messages(4, BitswapCodec::readPresence));
         } catch (IOException | IllegalArgumentException e) {
             throw ProtocolException.resetStream(
                     "malformed bitswap message of " + message.length + " bytes: " + e.getMessage());
         }
     }
 
-    private static int tag(int field) {
-        return field << 3 | BYTES;
+    private static @Nullable Want readWant(ProtoMessage fields) throws IOException {
+        Cid cid = cid(fields.bytes(1));
+        boolean haveOnly = fields.number(4, 0) == 1;
+        return cid == null ? null : new Want(cid, (int) fields.number(2, 0), fields.flag(3), haveOnly, fields.flag(5));
     }
 
-    /** Reads one message. */
-    private static final class Reader {
-        private final CodedInputStream in;
-        private final int maxBlockBytes;
-        private final List<Want> wants = new ArrayList<>();
-        private final List<Block> blocks = new ArrayList<>();
-        private final List<Presence> presences = new ArrayList<>();
-        private boolean full;
-        private int elements;
-
-        Reader(byte[] message, int maxBlockBytes) {
-            this.in = CodedInputStream.newInstance(message);
-            this.maxBlockBytes = maxBlockBytes;
+    private static CidPrefix readPrefix(ProtoMessage block) throws IOException {
+        if (!block.has(1)) {
+            throw new IllegalArgumentException("a block has no prefix");
         }
-
-        BitswapMessage message() throws IOException {
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                switch (tag) {
-                    case 1 << 3 | BYTES -> nested(this::wantList);
-                    case 2 << 3 | BYTES -> {
-                        count();
-                        blocks.add(new Block(CidPrefix.V0, data()));
-                    }
-                    case 3 << 3 | BYTES -> nested(this::block);
-                    case 4 << 3 | BYTES -> nested(this::presence);
-                    default -> skip(tag);
-                }
-            }
-            return new BitswapMessage(wants, full, blocks, presences);
-        }
-
-        private void wantList() throws IOException {
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                if (tag == tag(1)) {
-                    nested(this::want);
-                } else if (tag == 2 << 3) {
-                    full = in.readBool();
-                } else {
-                    skip(tag);
-                }
-            }
-        }
-
-        private void want() throws IOException {
-            byte[] cid = {};
-            int priority = 0;
-            boolean cancel = false;
-            boolean haveOnly = false;
-            boolean sendDontHave = false;
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                switch (tag) {
-                    case 1 << 3 | BYTES -> cid = in.readByteArray();
-                    case 2 << 3 -> priority = in.readInt32();
-                    case 3 << 3 -> cancel = in.readBool();
-                    case 4 << 3 -> haveOnly = in.readEnum() == 1;
-                    case 5 << 3 -> sendDontHave = in.readBool();
-                    default -> skip(tag);
-                }
-            }
-            Cid parsed = cid(cid);
-            if (parsed != null) {
-                wants.add(new Want(parsed, priority, cancel, haveOnly, sendDontHave));
-            }
-        }
-
-        private void block() throws IOException {
-            CidPrefix prefix = null;
-            byte[] data = {};
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                if (tag == tag(1)) {
-                    prefix = CidPrefix.parse(in.readByteArray());
-                } else if (tag == tag(2)) {
-                    data = data();
-                } else {
-                    skip(tag);
-                }
-            }
-            if (prefix == null) {
-                throw new IllegalArgumentException("a block has no prefix");
-            }
-            blocks.add(new Block(prefix, data));
-        }
-
-        private byte[] data() throws IOException {
-            byte[] data = in.readByteArray();
-            if (data.length > maxBlockBytes) {
-                throw new IllegalArgumentException("block of " + data.length + " bytes, limit " + maxBlockBytes);
-            }
-            return data;
-        }
-
-        private void presence() throws IOException {
-            byte[] cid = {};
-            boolean have = true;
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                if (tag == tag(1)) {
-                    cid = in.readByteArray();
-                } else if (tag == 2 << 3) {
-                    have = in.readEnum() == 0;
-                } else {
-                    skip(tag);
-                }
-            }
-            Cid parsed = cid(cid);
-            if (parsed != null) {
-                presences.add(new Presence(parsed, have));
-            }
-        }
-
-        /** A CID, or null for one that nobody needs to ask for. */
-        private static @Nullable Cid cid(byte[] bytes) {
-            Cid cid = Cid.ofBytes(bytes);
-            boolean ignored = bytes.length > MAX_CID_BYTES || cid.multihash().code() == Multihash.IDENTITY;
-            return ignored ? null : cid;
-        }
-
-        private void nested(Part part) throws IOException {
-            count();
-            int limit = in.pushLimit(in.readRawVarint32());
-            part.read();
-            in.checkLastTagWas(0);
-            in.popLimit(limit);
-        }
-
-        private void skip(int tag) throws IOException {
-            int wireType = tag & 7;
-            if (wireType == 3 || wireType == 4) {
-                throw new InvalidProtocolBufferException("groups are not used here");
-            }
-            in.skipField(tag);
-        }
-
-        private void count() throws InvalidProtocolBufferException {
-            if (++elements > MAX_ELEMENTS) {
-                throw new InvalidProtocolBufferException("more than " + MAX_ELEMENTS + " elements");
-            }
-        }
+        return CidPrefix.parse(block.bytes(1));
     }
 
-    /** Reads the fields of a nested message up to its end. */
-    private interface Part {
-        void read() throws IOException;
+    private static Block block(CidPrefix prefix, byte[] data, int maxBlockBytes) {
+        if (data.length > maxBlockBytes) {
+            throw new IllegalArgumentException("block of " + data.length + " bytes, limit " + maxBlockBytes);
+        }
+        return new Block(prefix, data);
+    }
+
+    private static @Nullable Presence readPresence(ProtoMessage fields) throws IOException {
+        Cid cid = cid(fields.bytes(1));
+        return cid == null ? null : new Presence(cid, fields.number(2, 0) == 0);
+    }
+
+    /** A CID, or null for one that nobody needs to ask for. */
+    private static @Nullable Cid cid(byte[] bytes) {
+        Cid cid = Cid.ofBytes(bytes);
+        boolean ignored = bytes.length > MAX_CID_BYTES || cid.multihash().code() == Multihash.IDENTITY;
+        return ignored ? null : cid;
     }
 }

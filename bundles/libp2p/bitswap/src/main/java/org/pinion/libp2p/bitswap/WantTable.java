@@ -22,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
@@ -399,9 +398,5 @@ final class WantTable {
     @Nullable
     WantPeer peer(PeerId id) {
         return peers.get(id);
-    }
-
-    Set<Multihash> hashes() {
-        return wants.keySet();
     }
 }

@@ -13,19 +13,13 @@
  */
 package org.pinion.libp2p.gossipsub;
 
-import com.google.protobuf.CodedInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.pinion.ipld.dag.protobuf.PeerRecord;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.ipld.multiformats.PublicKey;
-import org.pinion.ipld.multiformats.Varint;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.gossipsub.Rpc.OtherPeer;
 import org.pinion.spi.exec.Lane;
@@ -40,8 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerExchange {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.gossipsub");
-    private static final byte[] DOMAIN = "libp2p-peer-record".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] PAYLOAD_TYPE = {0x03, 0x01};
     private static final int MAX_ADDRESSES = 64;
     private static final int MAX_DIALS = 32;
 
@@ -84,53 +76,10 @@ final class PeerExchange {
 
     /** The addresses in a signed record of {@code peer}; those that cannot be parsed are left out. */
     static List<Multiaddr> addresses(PeerId peer, byte[] envelope) throws IOException {
-        byte[][] fields = fields(envelope, 5);
-        byte[] type = fields[2];
-        byte[] payload = fields[3];
-        PublicKey key = PublicKey.unmarshal(fields[1]);
-        if (!Arrays.equals(type, PAYLOAD_TYPE)
-                || !peer.matches(key)
-                || !key.verify(signed(type, payload), fields[5])
-                || !Arrays.equals(fields(payload, 1)[1], peer.bytes())) {
+        PeerRecord signed = PeerRecord.open(envelope);
+        if (!signed.peer().equals(peer)) {
             throw new IOException("the record of " + peer + " is no peer record signed by it");
         }
-        List<Multiaddr> addresses = new ArrayList<>();
-        CodedInputStream in = CodedInputStream.newInstance(payload);
-        for (int tag = in.readTag(); tag != 0 && addresses.size() < MAX_ADDRESSES; tag = in.readTag()) {
-            if (tag != (3 << 3 | 2)) {
-                in.skipField(tag);
-                continue;
-            }
-            try {
-                addresses.add(Multiaddr.ofBytes(fields(in.readByteArray(), 1)[1]));
-            } catch (IllegalArgumentException e) {
-                LOG.trace("address of {} is left out: {}", peer, e.getMessage());
-            }
-        }
-        return addresses;
-    }
-
-    /** The bytes fields with the numbers 1 to {@code last}; empty arrays where absent. */
-    private static byte[][] fields(byte[] message, int last) throws IOException {
-        byte[][] fields = new byte[last + 1][0];
-        CodedInputStream in = CodedInputStream.newInstance(message);
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            int field = tag >>> 3;
-            if (field <= last && (tag & 7) == 2) {
-                fields[field] = in.readByteArray();
-            } else {
-                in.skipField(tag);
-            }
-        }
-        return fields;
-    }
-
-    private static byte[] signed(byte[] type, byte[] payload) {
-        ByteBuffer out = ByteBuffer.allocate(DOMAIN.length + type.length + payload.length + 15);
-        for (byte[] part : List.of(DOMAIN, type, payload)) {
-            Varint.write(part.length, out);
-            out.put(part);
-        }
-        return Arrays.copyOf(out.array(), out.position());
+        return signed.addresses().stream().limit(MAX_ADDRESSES).toList();
     }
 }

@@ -16,6 +16,7 @@ package org.pinion.libp2p.host;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
@@ -36,24 +37,20 @@ import org.slf4j.LoggerFactory;
 final class ConnectionEvents implements Upgrader.Events {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.libp2p.host");
 
-    /** The parts of the host. */
-    interface Parts {
-        /** Who serves which protocol. */
-        Map<String, StreamHandler> handlers();
-
-        MemoryPeerstore peerstore();
-
-        Swarm swarm();
-
-        Misbehaviour misbehaviour();
-
-        TrafficCounter traffic();
-
-        Counts counts();
-
-        /** A connection is up. */
-        void connected(MuxedConnection connection);
-    }
+    /**
+     * The parts of the host.
+     *
+     * @param handlers who serves which protocol
+     * @param connected hears of each connection that is up
+     */
+    record Parts(
+            Map<String, StreamHandler> handlers,
+            MemoryPeerstore peerstore,
+            Swarm swarm,
+            Misbehaviour misbehaviour,
+            TrafficCounter traffic,
+            Counts counts,
+            Consumer<MuxedConnection> connected) {}
 
     private final Parts host;
 
@@ -79,7 +76,7 @@ final class ConnectionEvents implements Upgrader.Events {
         LOG.debug("{} is up", connection);
         host.counts().opened(connection);
         host.peerstore().connected(connection.remotePeer(), true, SelfDescription.IDENTIFIED_TTL);
-        host.connected(connection);
+        host.connected().accept(connection);
         return true;
     }
 

@@ -124,7 +124,8 @@ final class NettyHost implements Host {
                         settings.secureChannels(),
                         settings.limits().maxStreamsPerConnection(),
                         budget(settings.limits())),
-                new ConnectionEvents(new HostParts()),
+                new ConnectionEvents(new ConnectionEvents.Parts(
+                        handlers, peerstore, swarm, misbehaviour, traffic, counts, this::connected)),
                 keyring);
         this.dials = new Dials(
                 group,
@@ -222,6 +223,13 @@ final class NettyHost implements Host {
 
     private CompletableFuture<Connection> directWay(PeerId peer) {
         return reaching.directWay(peer);
+    }
+
+    private void connected(MuxedConnection connection) {
+        if (!connection.isTunnel()) {
+            dials.reached(connection.remotePeer());
+        }
+        identify.ask(connection);
     }
 
     private void seen() {
@@ -390,47 +398,6 @@ final class NettyHost implements Host {
     @Override
     public SortedMap<String, Traffic> traffic() {
         return traffic.all();
-    }
-
-    /** What the events of connections change. */
-    private final class HostParts implements ConnectionEvents.Parts {
-        @Override
-        public Map<String, StreamHandler> handlers() {
-            return handlers;
-        }
-
-        @Override
-        public MemoryPeerstore peerstore() {
-            return peerstore;
-        }
-
-        @Override
-        public Swarm swarm() {
-            return swarm;
-        }
-
-        @Override
-        public Misbehaviour misbehaviour() {
-            return misbehaviour;
-        }
-
-        @Override
-        public TrafficCounter traffic() {
-            return traffic;
-        }
-
-        @Override
-        public Counts counts() {
-            return counts;
-        }
-
-        @Override
-        public void connected(MuxedConnection connection) {
-            if (!connection.isTunnel()) {
-                dials.reached(connection.remotePeer());
-            }
-            identify.ask(connection);
-        }
     }
 
     /** What relays need of us. */

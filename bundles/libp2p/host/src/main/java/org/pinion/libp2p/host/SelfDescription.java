@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.pinion.ipld.dag.protobuf.PeerRecord;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Connection;
@@ -35,7 +36,6 @@ import org.pinion.libp2p.host.autonat.AutoNatClient;
 import org.pinion.libp2p.host.identify.IdentifyMessage;
 import org.pinion.libp2p.host.identify.IdentifyService;
 import org.pinion.libp2p.host.identify.ObservedAddresses;
-import org.pinion.libp2p.host.identify.PeerRecord;
 import org.pinion.libp2p.host.peerstore.MemoryPeerstore;
 import org.pinion.libp2p.host.swarm.Swarm;
 
@@ -97,7 +97,8 @@ final class SelfDescription implements IdentifyService.Self, AutoNatClient.Self 
         Instant now = host.clock().instant();
         long nanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano();
         long seq = recordSeq.updateAndGet(last -> Math.max(last + 1, nanos));
-        return new PeerRecord(host.identity().id(), seq, addresses).seal(host.identity());
+        return new PeerRecord(host.identity().id(), seq, addresses)
+                .seal(host.identity().publicKey(), host.identity()::sign);
     }
 
     @Override

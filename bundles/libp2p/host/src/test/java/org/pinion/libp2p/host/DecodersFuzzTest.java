@@ -23,13 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipld.dag.protobuf.PeerRecord;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.host.identify.IdentifyMessage;
-import org.pinion.libp2p.host.identify.PeerRecord;
 import org.pinion.libp2p.host.multistream.TokenReader;
 import org.pinion.libp2p.host.multistream.Tokens;
 import org.pinion.libp2p.host.mux.Muxer;
@@ -140,7 +140,8 @@ class DecodersFuzzTest {
         PrivateKey key = PrivateKey.generate(KeyType.ECDSA);
         try (TestHosts hosts = new TestHosts()) {
             var host = hosts.open(org.pinion.libp2p.api.HostSettings.of(key));
-            byte[] sealed = new PeerRecord(host.id(), 7, List.of(Multiaddr.parse("/ip4/1.2.3.4/tcp/5"))).seal(host);
+            byte[] sealed = new PeerRecord(host.id(), 7, List.of(Multiaddr.parse("/ip4/1.2.3.4/tcp/5")))
+                    .seal(host.publicKey(), host::sign);
             assertThat(PeerRecord.open(sealed).addresses()).hasSize(1);
         }
     }

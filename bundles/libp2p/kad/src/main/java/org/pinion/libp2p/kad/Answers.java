@@ -92,7 +92,7 @@ final class Answers {
 
     private KadMessage findNode(KadMessage question, Asker asker) {
         checkKey(question, Limits.REQUEST_BYTES);
-        return question.answer(null, closer(question.key(), peerId(question.key()), asker), List.of());
+        return question.answer(null, closer(question.key(), KadCodec.peerId(question.key()), asker), List.of());
     }
 
     private CompletableFuture<KadMessage> getProviders(KadMessage question, Asker asker) {
@@ -187,13 +187,5 @@ final class Answers {
 
     private static Peer peer(PeerId id, List<Multiaddr> addresses, Set<PeerId> connected) {
         return new Peer(id, addresses, connected.contains(id) ? Link.CONNECTED : Link.NOT_CONNECTED);
-    }
-
-    private static @Nullable PeerId peerId(byte[] key) {
-        try {
-            return key.length > KadCodec.MAX_ID_BYTES ? null : PeerId.ofBytes(key);
-        } catch (IllegalArgumentException e) {
-            return null;
-        }
     }
 }

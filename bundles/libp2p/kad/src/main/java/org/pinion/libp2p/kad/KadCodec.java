@@ -13,16 +13,12 @@
  */
 package org.pinion.libp2p.kad;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.ProtocolException;
@@ -48,25 +44,13 @@ final class KadCodec {
     /** Longer addresses are not looked at. */
     static final int MAX_ADDRESS_BYTES = 1024;
 
-    private static final int BYTES = 2;
-    private static final int KEY = 2 << 3 | BYTES;
-    private static final int VALUE = 3 << 3 | BYTES;
-    private static final int CLOSER = 8 << 3 | BYTES;
-    private static final int PROVIDERS = 9 << 3 | BYTES;
-    private static final int LEVEL = 10 << 3;
-
     private KadCodec() {}
-
-    /** Writes the fields of a message. */
-    private interface Fields {
-        void write(CodedOutputStream out) throws IOException;
-    }
 
     // ---- writing ----
 
     /** The bytes of a message, without its length. */
     static byte[] encode(KadMessage message) {
-        return write(out -> {
+        return Proto.write(out -> {
             if (message.kind().ordinal() != 0) {
                 out.writeEnum(1, message.kind().ordinal());
             }
@@ -90,7 +74,7 @@ final class KadCodec {
     }
 
     private static byte[] value(Value value) {
-        return write(out -> {
+        return Proto.write(out -> {
             if (value.key().length > 0) {
                 out.writeByteArray(1, value.key());
             }
@@ -104,27 +88,13 @@ final class KadCodec {
     }
 
     private static byte[] peer(Peer peer) {
-        return write(out -> {
+        return Proto.write(out -> {
             out.writeByteArray(1, peer.id().bytes());
-            for (Multiaddr address : peer.addresses()) {
-                out.writeByteArray(2, address.bytes());
-            }
+            Proto.writeAddresses(out, 2, peer.addresses());
             if (peer.link() != Link.NOT_CONNECTED) {
                 out.writeEnum(3, peer.link().ordinal());
             }
         });
-    }
-
-    private static byte[] write(Fields fields) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(128);
-        try {
-            CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
-            fields.write(out);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
     }
 
     // ---- reading ----
@@ -136,130 +106,46 @@ final class KadCodec {
      */
     static KadMessage decode(byte[] message) {
         try {
-            return new Reader(message).message();
+            ProtoMessage fields = ProtoMessage.bounded(message, MAX_ELEMENTS);
+            int kind = (int) fields.number(1, 0);
+            if (kind < 0 || kind >= Kind.values().length) {
+                throw new IOException("unknown kind " + kind);
+            }
+            return new KadMessage(
+                    Kind.values()[kind],
+                    fields.bytes(2),
+                    fields.message(3, KadCodec::readValue),
+                    fields.messages(8, KadCodec::readPeer),
+                    fields.messages(9, KadCodec::readPeer),
+                    (int) fields.number(10, 0));
         } catch (IOException e) {
             throw ProtocolException.resetStream(
                     "malformed DHT message of " + message.length + " bytes: " + e.getMessage());
         }
     }
 
-    /** Reads the fields of a nested message up to its end. */
-    private interface Part {
-        void read() throws IOException;
+    private static Value readValue(ProtoMessage fields) throws IOException {
+        return new Value(fields.bytes(1), fields.bytes(2), new String(fields.bytes(5), StandardCharsets.UTF_8));
     }
 
-    /** Reads one message. */
-    private static final class Reader {
-        private final CodedInputStream in;
-        private int kind;
-        private byte[] key = {};
-        private @Nullable Value value;
-        private final List<Peer> closer = new ArrayList<>();
-        private final List<Peer> providers = new ArrayList<>();
-        private int level;
-        private int elements;
+    private static @Nullable Peer readPeer(ProtoMessage fields) throws IOException {
+        PeerId peer = peerId(fields.bytes(1));
+        List<Multiaddr> addresses =
+                fields.list(2, bytes -> bytes.length > MAX_ADDRESS_BYTES ? null : ProtoMessage.address(bytes));
+        int link = (int) fields.number(3, 0);
+        boolean known = link >= 0 && link < Link.values().length;
+        return peer == null ? null : new Peer(peer, addresses, known ? Link.values()[link] : Link.NOT_CONNECTED);
+    }
 
-        Reader(byte[] message) {
-            in = CodedInputStream.newInstance(message);
+    /** The peer that the bytes name, or null if they name none. */
+    static @Nullable PeerId peerId(byte[] bytes) {
+        if (bytes.length == 0 || bytes.length > MAX_ID_BYTES) {
+            return null;
         }
-
-        KadMessage message() throws IOException {
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                switch (tag) {
-                    case 1 << 3 -> kind = in.readEnum();
-                    case KEY -> key = in.readByteArray();
-                    case VALUE -> nested(this::value);
-                    case CLOSER -> nested(() -> peer(closer));
-                    case PROVIDERS -> nested(() -> peer(providers));
-                    case LEVEL -> level = in.readInt32();
-                    default -> skip(tag);
-                }
-            }
-            if (kind < 0 || kind >= Kind.values().length) {
-                throw new InvalidProtocolBufferException("unknown kind " + kind);
-            }
-            return new KadMessage(Kind.values()[kind], key, value, closer, providers, level);
-        }
-
-        private void value() throws IOException {
-            byte[] name = {};
-            byte[] content = {};
-            String received = "";
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                switch (tag) {
-                    case 1 << 3 | BYTES -> name = in.readByteArray();
-                    case 2 << 3 | BYTES -> content = in.readByteArray();
-                    case 5 << 3 | BYTES -> received = new String(in.readByteArray(), StandardCharsets.UTF_8);
-                    default -> skip(tag);
-                }
-            }
-            value = new Value(name, content, received);
-        }
-
-        private void peer(List<Peer> target) throws IOException {
-            byte[] id = {};
-            List<Multiaddr> addresses = new ArrayList<>();
-            int link = 0;
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                switch (tag) {
-                    case 1 << 3 | BYTES -> id = in.readByteArray();
-                    case 2 << 3 | BYTES -> {
-                        count();
-                        address(in.readByteArray(), addresses);
-                    }
-                    case 3 << 3 -> link = in.readEnum();
-                    default -> skip(tag);
-                }
-            }
-            PeerId peer = peerId(id);
-            if (peer != null) {
-                boolean known = link >= 0 && link < Link.values().length;
-                target.add(new Peer(peer, addresses, known ? Link.values()[link] : Link.NOT_CONNECTED));
-            }
-        }
-
-        private static @Nullable PeerId peerId(byte[] bytes) {
-            if (bytes.length == 0 || bytes.length > MAX_ID_BYTES) {
-                return null;
-            }
-            try {
-                return PeerId.ofBytes(bytes);
-            } catch (IllegalArgumentException e) {
-                return null;
-            }
-        }
-
-        private static void address(byte[] bytes, List<Multiaddr> target) {
-            if (bytes.length > MAX_ADDRESS_BYTES) {
-                return;
-            }
-            try {
-                target.add(Multiaddr.ofBytes(bytes));
-            } catch (IllegalArgumentException unreadable) {
-                // of a protocol that this version does not know: the others may do
-            }
-        }
-
-        private void nested(Part part) throws IOException {
-            count();
-            int limit = in.pushLimit(in.readRawVarint32());
-            part.read();
-            in.checkLastTagWas(0);
-            in.popLimit(limit);
-        }
-
-        private void skip(int tag) throws IOException {
-            int wireType = tag & 7;
-            if (wireType == 3 || wireType == 4) {
-                throw new InvalidProtocolBufferException("groups are not used here");
-            }
-            in.skipField(tag);
-        }
-
-        private void count() throws InvalidProtocolBufferException {
-            if (++elements > MAX_ELEMENTS) {
-                throw new InvalidProtocolBufferException("more than " + MAX_ELEMENTS + " elements");
-            }
+        try {
+            return PeerId.ofBytes(bytes);
+        } catch (IllegalArgumentException e) {
+            return null;
         }
     }
 }

@@ -14,11 +14,9 @@
 package org.pinion.ipld.dag.ipns;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import org.pinion.ipld.dag.protobuf.Proto;
 
 /**
  * The unverified protobuf of an IPNS record. An absent field is empty or zero, and unknown fields are skipped.
@@ -58,9 +56,7 @@ final class IpnsEntry {
 
     /** Writes the legacy fields only if there is a legacy signature. */
     byte[] serialize() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-        try {
+        return Proto.write(out -> {
             if (signatureV1.length > 0) {
                 out.writeByteArray(1, value);
                 out.writeByteArray(2, signatureV1);
@@ -74,11 +70,7 @@ final class IpnsEntry {
             }
             out.writeByteArray(8, signatureV2);
             out.writeByteArray(9, data);
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
+        });
     }
 
     private void readField(int tag, CodedInputStream in) throws IOException {

@@ -67,20 +67,14 @@ public final class UnixFsTar {
     }
 
     /**
-     * Writes the archive and leaves the stream open. After a failure the archive ends in a way that tar readers reject.
+     * Writes the archive, with a step for each entry and each block of a file, and leaves the stream open. After a failure the
+     * archive ends in a way that tar readers reject. A step throws {@link UnsafeEntryException} if an entry leads outside the
+     * root or through a symbolic link, or its path has more than 4,096 characters, and {@link IOException} for more than 512
+     * levels, or more than 500,000 entries in a directory.
      *
      * @param name the name of the first entry; see {@link #checkRootName}
      * @param nowSeconds seconds since 1970, for entries without a modification time
-     * @throws UnsafeEntryException if an entry leads outside the root or through a symbolic link, or its path has more than
-     *     4,096 characters
-     * @throws IOException also for more than 512 levels, or more than 500,000 entries in a directory
      */
-    public static void write(UnixFsReader reader, Cid root, String name, OutputStream out, long nowSeconds)
-            throws IOException {
-        writeStepwise(reader, root, name, out, nowSeconds).finish();
-    }
-
-    /** As {@link #write}, with a step for each entry and each block of a file. */
     public static StepwiseTask writeStepwise(
             UnixFsReader reader, Cid root, String name, OutputStream out, long nowSeconds) {
         TarWriter tar = new TarWriter(out, nowSeconds);

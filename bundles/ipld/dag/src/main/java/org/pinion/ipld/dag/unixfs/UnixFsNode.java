@@ -15,14 +15,13 @@ package org.pinion.ipld.dag.unixfs;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
 
 /**
  * The UnixFS message inside the data of a dag-pb node.
@@ -115,20 +114,11 @@ public record UnixFsNode(
                 type, data, fileSize, blockSizes, hashType, fanout, attributes.mode(), attributes.mtime());
     }
 
-    /** The mode and the time of change. */
-    public FileAttributes attributes() {
-        return new FileAttributes(mode, mtime);
-    }
-
     /** Encodes the message as Go does: ascending fields, block sizes unpacked. */
     public byte[] encode() {
-        byte[] encoded = new byte[encodedBytes()];
-        CodedOutputStream out = CodedOutputStream.newInstance(encoded);
-        try {
+        return Proto.write(out -> {
             out.writeUInt32(1, type.ordinal());
-            if (data != null) {
-                out.writeByteArray(2, data);
-            }
+            Proto.writeIfPresent(out, 2, data);
             write(out, 3, fileSize);
             for (long size : blockSizes) {
                 out.writeUInt64(4, size);
@@ -136,41 +126,16 @@ public record UnixFsNode(
             write(out, 5, hashType);
             write(out, 6, fanout);
             write(out, 7, mode);
-            if (mtime != null) {
-                out.writeTag(8, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                out.writeUInt32NoTag(mtimeBytes(mtime));
-                out.writeUInt64(1, mtime.seconds());
-                if (mtime.nanos() != 0) {
-                    out.writeFixed32(2, mtime.nanos());
-                }
+            Mtime time = mtime;
+            if (time != null) {
+                out.writeByteArray(8, Proto.write(inner -> {
+                    inner.writeUInt64(1, time.seconds());
+                    if (time.nanos() != 0) {
+                        inner.writeFixed32(2, time.nanos());
+                    }
+                }));
             }
-            out.checkNoSpaceLeft();
-        } catch (IOException e) {
-            throw new UncheckedIOException("the computed size of a UnixFS node was wrong", e);
-        }
-        return encoded;
-    }
-
-    private int encodedBytes() {
-        int size = 2;
-        if (data != null) {
-            size += CodedOutputStream.computeByteArraySize(2, data);
-        }
-        for (long blockSize : blockSizes) {
-            size += CodedOutputStream.computeUInt64Size(4, blockSize);
-        }
-        for (long number : new long[] {fileSize, hashType, fanout, mode}) {
-            size += number == ABSENT ? 0 : CodedOutputStream.computeUInt64Size(3, number);
-        }
-        if (mtime != null) {
-            int inner = mtimeBytes(mtime);
-            size += 1 + CodedOutputStream.computeUInt32SizeNoTag(inner) + inner;
-        }
-        return size;
-    }
-
-    private static int mtimeBytes(Mtime mtime) {
-        return CodedOutputStream.computeUInt64Size(1, mtime.seconds()) + (mtime.nanos() == 0 ? 0 : 5);
+        });
     }
 
     private static void write(CodedOutputStream out, int field, long number) throws IOException {

@@ -86,15 +86,9 @@ public final class UnixFsReader {
     }
 
     /**
-     * Copies a range of a file to a stream, which stays open.
-     *
-     * @throws IOException also if the file ends before the range does
+     * Copies a range of a file to a stream, which stays open, with a step for each block. The stream gets the blocks' own
+     * arrays, which never change. A step fails if the file ends before the range does.
      */
-    public void copy(Cid file, long offsetBytes, long lengthBytes, OutputStream out) throws IOException {
-        copyStepwise(file, offsetBytes, lengthBytes, out).finish();
-    }
-
-    /** As {@link #copy}, with a step for each block. The stream gets the blocks' own arrays, which never change. */
     public StepwiseTask copyStepwise(Cid file, long offsetBytes, long lengthBytes, OutputStream out)
             throws IOException {
         if (lengthBytes <= 0) {
@@ -185,20 +179,6 @@ public final class UnixFsReader {
      * @throws NoSuchEntryException if a name is not there
      */
     public Cid resolve(Cid root, String path) throws IOException {
-        return resolve(root, path, true);
-    }
-
-    /**
-     * Follows an {@code /ipld/} path, in which a dag-pb node is a map like any other: {@code Links/0/Hash} leads to the
-     * target of its first link.
-     *
-     * @throws NoSuchEntryException if a name is not there
-     */
-    public Cid resolveDataModel(Cid root, String path) throws IOException {
-        return resolve(root, path, false);
-    }
-
-    private Cid resolve(Cid root, String path, boolean unixFs) throws IOException {
-        return PathResolver.linkTarget(new PathResolver(nodes::bytes).resolve(root, IpfsPath.split(path), unixFs));
+        return PathResolver.linkTarget(new PathResolver(nodes::bytes).resolve(root, IpfsPath.split(path), true));
     }
 }

@@ -33,10 +33,6 @@ public record UnixFsStat(
         int links,
         long mode,
         @Nullable Mtime mtime) {
-    /** What a root says without a time of change. */
-    public UnixFsStat(UnixFsType type, long fileBytes, long cumulativeBytes, int links, long mode) {
-        this(type, fileBytes, cumulativeBytes, links, mode, null);
-    }
 
     /** Whether the root is a directory of either kind. */
     public boolean isDirectory() {

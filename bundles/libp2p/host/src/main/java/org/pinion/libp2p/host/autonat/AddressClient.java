@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.Reachability;
@@ -33,7 +34,6 @@ import org.pinion.libp2p.host.autonat.AddressMessage.Payment;
 import org.pinion.libp2p.host.autonat.AddressMessage.Price;
 import org.pinion.libp2p.host.autonat.AddressMessage.Question;
 import org.pinion.libp2p.host.exchange.Exchange;
-import org.pinion.libp2p.host.identify.Proto;
 
 /**
  * Asks peers to dial single addresses of ours, the second version of AutoNAT. Whoever says that it did has to show a
@@ -76,25 +76,14 @@ final class AddressClient implements StreamHandler {
     private CompletableFuture<Verdict> ask(Stream stream, Question question, CompletableFuture<Multiaddr> proof) {
         Exchange exchange = new Exchange(stream, timers, ANSWER_SECONDS);
         return exchange.ask(question.encode())
-                .thenCompose(message -> pay(exchange, question, message))
+                .thenCompose(AddressMessage::understand)
+                .thenCompose(came -> pay(exchange, question, came))
                 .thenCompose(answer -> judge(question, answer, proof))
-                .whenComplete((verdict, error) -> {
-                    if (error == null) {
-                        exchange.end();
-                    } else {
-                        exchange.fail();
-                    }
-                });
+                .whenComplete((verdict, error) -> exchange.end(error));
     }
 
     /** Sends the data that the peer wants, if it does, and gives its answer. */
-    private static CompletableFuture<Answer> pay(Exchange exchange, Question question, byte[] message) {
-        AddressMessage came;
-        try {
-            came = AddressMessage.decode(message);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+    private static CompletableFuture<Answer> pay(Exchange exchange, Question question, AddressMessage came) {
         if (came instanceof Answer answer) {
             return CompletableFuture.completedFuture(answer);
         }
@@ -110,15 +99,11 @@ final class AddressClient implements StreamHandler {
         for (long left = price.bytes(); left > 0; left -= PAYMENT_BYTES) {
             paid = paid.thenCompose(done -> exchange.write(part));
         }
-        return paid.thenCompose(done -> exchange.read()).thenCompose(next -> {
-            try {
-                return AddressMessage.decode(next) instanceof Answer answer
+        return paid.thenCompose(done -> exchange.read())
+                .thenCompose(AddressMessage::understand)
+                .thenCompose(next -> next instanceof Answer answer
                         ? CompletableFuture.completedFuture(answer)
-                        : CompletableFuture.failedFuture(new IOException("no autonat answer after the data"));
-            } catch (IOException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-        });
+                        : CompletableFuture.failedFuture(new IOException("no autonat answer after the data")));
     }
 
     private static CompletableFuture<Verdict> judge(
@@ -166,28 +151,14 @@ final class AddressClient implements StreamHandler {
                     }
                     return exchange.write(new byte[0]); // all fields of a good answer are zero
                 })
-                .whenComplete((done, error) -> {
-                    if (error == null) {
-                        exchange.end();
-                    } else {
-                        exchange.fail();
-                    }
-                });
+                .whenComplete((done, error) -> exchange.end(error));
     }
 
     private static long nonce(byte[] message) {
-        long[] nonce = {0};
         try {
-            Proto.read(message, (tag, in) -> {
-                if (tag == AddressMessage.fixed64(1)) {
-                    nonce[0] = in.readFixed64();
-                } else {
-                    in.skipField(tag);
-                }
-            });
+            return ProtoMessage.of(message).fixed64(1);
         } catch (IOException e) {
             return 0;
         }
-        return nonce[0];
     }
 }

@@ -13,13 +13,15 @@
  */
 package org.pinion.libp2p.host.autonat;
 
-import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.libp2p.host.identify.Proto;
+import org.pinion.libp2p.host.exchange.Exchange;
 
 /**
  * A message of {@code /libp2p/autonat/2/dial-request}: a question about addresses, and what belongs to it.
@@ -52,30 +54,13 @@ sealed interface AddressMessage {
             }));
         }
 
-        static Question decode(byte[] message) throws IOException {
+        static Question decode(ProtoMessage fields) throws IOException {
+            // An unreadable address keeps its place, because the answer names an index.
             List<@Nullable Multiaddr> addresses = new ArrayList<>();
-            long[] nonce = {0};
-            Proto.read(message, (tag, in) -> {
-                if (tag == Proto.bytes(1)) {
-                    byte[] address = in.readByteArray();
-                    if (addresses.size() < MAX_ADDRESSES) {
-                        addresses.add(parse(address));
-                    }
-                } else if (tag == fixed64(2)) {
-                    nonce[0] = in.readFixed64();
-                } else {
-                    in.skipField(tag);
-                }
-            });
-            return new Question(addresses, nonce[0]);
-        }
-
-        private static @Nullable Multiaddr parse(byte[] address) {
-            try {
-                return address.length == 0 ? null : Multiaddr.ofBytes(address);
-            } catch (IllegalArgumentException e) {
-                return null;
-            }
+            fields.list(1, bytes -> bytes).stream()
+                    .limit(MAX_ADDRESSES)
+                    .forEach(bytes -> addresses.add(ProtoMessage.address(bytes)));
+            return new Question(addresses, fields.fixed64(2));
         }
     }
 
@@ -130,44 +115,24 @@ sealed interface AddressMessage {
      * @throws IOException if it is malformed or none of these
      */
     static AddressMessage decode(byte[] message) throws IOException {
-        @Nullable AddressMessage[] found = {null};
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.bytes(1)) {
-                found[0] = Question.decode(in.readByteArray());
-            } else if (tag == Proto.bytes(2)) {
-                long[] numbers = numbers(in.readByteArray());
-                found[0] = new Answer((int) numbers[1], (int) numbers[2], (int) numbers[3]);
-            } else if (tag == Proto.bytes(3)) {
-                long[] numbers = numbers(in.readByteArray());
-                found[0] = new Price((int) numbers[1], numbers[2]);
-            } else if (tag == Proto.bytes(4)) {
-                found[0] = new Payment(dataBytes(in.readByteArray()));
-            } else {
-                in.skipField(tag);
-            }
-        });
-        AddressMessage known = found[0];
-        if (known == null) {
-            throw new IOException("autonat message of an unknown kind, " + message.length + " bytes");
+        ProtoMessage fields = ProtoMessage.of(message);
+        if (fields.has(1)) {
+            return Question.decode(fields.message(1));
+        } else if (fields.has(2)) {
+            ProtoMessage answer = fields.message(2);
+            return new Answer((int) answer.number(1, 0), (int) answer.number(2, 0), (int) answer.number(3, 0));
+        } else if (fields.has(3)) {
+            ProtoMessage price = fields.message(3);
+            return new Price((int) price.number(1, 0), price.number(2, 0));
+        } else if (fields.has(4)) {
+            return new Payment(fields.message(4).bytes(1).length);
         }
-        return known;
+        throw new IOException("autonat message of an unknown kind, " + message.length + " bytes");
     }
 
-    private static int dataBytes(byte[] message) throws IOException {
-        int[] length = {0};
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.bytes(1)) {
-                length[0] = in.readByteArray().length;
-            } else {
-                in.skipField(tag);
-            }
-        });
-        return length[0];
-    }
-
-    /** The tag of a field with eight bytes. */
-    static int fixed64(int field) {
-        return (field << 3) | WireFormat.WIRETYPE_FIXED64;
+    /** As {@link #decode}, as a step of a chain of futures. */
+    static CompletableFuture<AddressMessage> understand(byte[] message) {
+        return Exchange.decode(message, AddressMessage::decode);
     }
 
     private static byte[] inside(int field, byte[] message) {
@@ -182,19 +147,5 @@ sealed interface AddressMessage {
                 }
             }
         });
-    }
-
-    /** Up to three numbers, each at the index of its field. */
-    private static long[] numbers(byte[] message) throws IOException {
-        long[] fields = new long[4];
-        Proto.read(message, (tag, in) -> {
-            int field = tag >>> 3;
-            if (field < fields.length && tag == Proto.varint(field)) {
-                fields[field] = in.readUInt64();
-            } else {
-                in.skipField(tag);
-            }
-        });
-        return fields;
     }
 }

@@ -94,7 +94,9 @@ public final class AddressServer implements StreamHandler {
             first = busy.add(peer);
         }
         CompletableFuture<Answer> answer = first && questions.take(peer)
-                ? exchange.read().thenCompose(message -> answer(exchange, message))
+                ? exchange.read()
+                        .thenCompose(AddressMessage::understand)
+                        .thenCompose(message -> answer(exchange, message))
                 : CompletableFuture.completedFuture(new Answer(Answer.REJECTED, 0, 0));
         // before the answer leaves: who has it may ask again at once
         CompletableFuture<Answer> free = answer.whenComplete((done, error) -> {
@@ -105,24 +107,16 @@ public final class AddressServer implements StreamHandler {
             }
         });
         free.thenCompose(done -> exchange.write(done.encode())).whenComplete((done, error) -> {
-            if (error == null) {
-                exchange.end();
-            } else {
+            if (error != null) {
                 LOG.debug("autonat question of {}: {}", peer, error.getMessage());
-                exchange.fail();
             }
+            exchange.end(error);
         });
     }
 
-    private CompletableFuture<Answer> answer(Exchange exchange, byte[] message) {
-        Question question;
-        try {
-            if (!(AddressMessage.decode(message) instanceof Question asked)) {
-                throw new IOException("no question");
-            }
-            question = asked;
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
+    private CompletableFuture<Answer> answer(Exchange exchange, AddressMessage message) {
+        if (!(message instanceof Question question)) {
+            return CompletableFuture.failedFuture(new IOException("no question"));
         }
         int index = 0;
         while (index < question.addresses().size()
@@ -160,13 +154,8 @@ public final class AddressServer implements StreamHandler {
     }
 
     private static CompletableFuture<Void> collect(Exchange exchange, int left) {
-        return exchange.read().thenCompose(message -> {
-            int bytes;
-            try {
-                bytes = AddressMessage.decode(message) instanceof Payment part ? part.bytes() : 0;
-            } catch (IOException e) {
-                return CompletableFuture.failedFuture(e);
-            }
+        return exchange.read().thenCompose(AddressMessage::understand).thenCompose(message -> {
+            int bytes = message instanceof Payment part ? part.bytes() : 0;
             if (bytes >= left) {
                 return CompletableFuture.completedFuture(null);
             }

@@ -13,7 +13,6 @@
  */
 package org.pinion.libp2p.host.autonat;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -224,21 +223,9 @@ public final class AutoNatClient {
 
     private CompletableFuture<DialAnswer> ask(Stream stream, byte[] question) {
         Exchange exchange = new Exchange(stream, timers, ANSWER_SECONDS);
-        return exchange.ask(question).thenCompose(AutoNatClient::understand).whenComplete((answer, error) -> {
-            if (error == null) {
-                exchange.end();
-            } else {
-                exchange.fail();
-            }
-        });
-    }
-
-    private static CompletableFuture<DialAnswer> understand(byte[] message) {
-        try {
-            return CompletableFuture.completedFuture(DialAnswer.decode(message));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return exchange.ask(question)
+                .thenCompose(message -> Exchange.decode(message, DialAnswer::decode))
+                .whenComplete((answer, error) -> exchange.end(error));
     }
 
     private void heard(Verdict verdict) {

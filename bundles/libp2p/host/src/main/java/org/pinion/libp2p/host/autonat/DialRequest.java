@@ -14,12 +14,11 @@
 package org.pinion.libp2p.host.autonat;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.libp2p.host.identify.Proto;
 
 /**
  * The question whether a peer can be dialed.
@@ -42,9 +41,7 @@ record DialRequest(boolean complete, byte[] peer, List<Multiaddr> addresses) {
     static byte[] encode(PeerId peer, List<Multiaddr> addresses) {
         byte[] info = Proto.write(out -> {
             out.writeByteArray(1, peer.bytes());
-            for (Multiaddr address : addresses) {
-                out.writeByteArray(2, address.bytes());
-            }
+            Proto.writeAddresses(out, 2, addresses);
         });
         byte[] dial = Proto.write(out -> out.writeByteArray(1, info));
         return Proto.write(out -> {
@@ -59,53 +56,13 @@ record DialRequest(boolean complete, byte[] peer, List<Multiaddr> addresses) {
      * @throws IOException if it is malformed or no question
      */
     static DialRequest decode(byte[] message) throws IOException {
-        int[] type = {-1};
-        byte[][] info = {null};
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.varint(1)) {
-                type[0] = in.readEnum();
-            } else if (tag == Proto.bytes(2)) {
-                byte[] peer = field(in.readByteArray(), 1);
-                info[0] = peer == null ? info[0] : peer;
-            } else {
-                in.skipField(tag);
-            }
-        });
-        if (type[0] != TYPE_DIAL) {
-            throw new IOException("autonat message of type " + type[0]);
+        ProtoMessage fields = ProtoMessage.of(message);
+        int type = (int) fields.number(1, -1);
+        if (type != TYPE_DIAL) {
+            throw new IOException("autonat message of type " + type);
         }
-        return info[0] == null ? new DialRequest(false, new byte[0], List.of()) : decodePeer(info[0]);
-    }
-
-    private static byte @Nullable [] field(byte[] message, int field) throws IOException {
-        byte[][] found = {null};
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.bytes(field)) {
-                found[0] = in.readByteArray();
-            } else {
-                in.skipField(tag);
-            }
-        });
-        return found[0];
-    }
-
-    private static DialRequest decodePeer(byte[] message) throws IOException {
-        byte[] id = field(message, 1);
-        List<Multiaddr> addresses = new ArrayList<>();
-        Proto.read(message, (tag, in) -> {
-            if (tag != Proto.bytes(2)) {
-                in.skipField(tag);
-                return;
-            }
-            byte[] address = in.readByteArray();
-            if (addresses.size() < MAX_ADDRESSES) {
-                try {
-                    addresses.add(Multiaddr.ofBytes(address));
-                } catch (IllegalArgumentException e) {
-                    return;
-                }
-            }
-        });
-        return new DialRequest(true, id == null ? new byte[0] : id, addresses);
+        ProtoMessage dial = fields.message(2);
+        ProtoMessage info = dial.message(1);
+        return new DialRequest(dial.has(1), info.bytes(1), info.addresses(2, MAX_ADDRESSES));
     }
 }

@@ -13,7 +13,6 @@
  */
 package org.pinion.libp2p.host.dcutr;
 
-import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -160,7 +159,7 @@ public final class HolePunching implements StreamHandler, HostListener {
                                     answer -> exchange.write(new PunchMessage(PunchMessage.SYNC, List.of()).encode())
                                             .thenCompose(done -> after(thereAndBack / 2, answer.addresses())));
                 })
-                .whenComplete((addresses, error) -> finish(exchange, error));
+                .whenComplete((addresses, error) -> exchange.end(error));
     }
 
     private CompletableFuture<List<Multiaddr>> after(long pauseNanos, List<Multiaddr> addresses) {
@@ -174,19 +173,7 @@ public final class HolePunching implements StreamHandler, HostListener {
     }
 
     private static CompletableFuture<PunchMessage> understand(byte[] message, int type) {
-        try {
-            return CompletableFuture.completedFuture(PunchMessage.decode(message, type));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private static void finish(Exchange exchange, Throwable error) {
-        if (error == null) {
-            exchange.end();
-        } else {
-            exchange.fail();
-        }
+        return Exchange.decode(message, bytes -> PunchMessage.decode(bytes, type));
     }
 
     // ---- who dialed over the relay answers ----
@@ -211,7 +198,7 @@ public final class HolePunching implements StreamHandler, HostListener {
                 .thenCompose(question -> exchange.ask(new PunchMessage(PunchMessage.CONNECT, seenAt).encode())
                         .thenCompose(message -> understand(message, PunchMessage.SYNC))
                         .thenApply(now -> question.addresses()))
-                .whenComplete((addresses, error) -> finish(exchange, error))
+                .whenComplete((addresses, error) -> exchange.end(error))
                 .thenCompose(addresses -> network.punch(peer, addresses, true)
                         .whenComplete((done, error) -> network.punched(peer, false, 1, error == null, addresses)))
                 .whenComplete((done, error) -> {

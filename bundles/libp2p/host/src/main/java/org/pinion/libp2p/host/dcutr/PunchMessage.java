@@ -14,10 +14,10 @@
 package org.pinion.libp2p.host.dcutr;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.libp2p.host.identify.Proto;
 
 /**
  * A message of {@code /libp2p/dcutr}.
@@ -42,9 +42,7 @@ record PunchMessage(int type, List<Multiaddr> addresses) {
     byte[] encode() {
         return Proto.write(out -> {
             out.writeEnum(1, type);
-            for (Multiaddr address : addresses) {
-                out.writeByteArray(2, address.bytes());
-            }
+            Proto.writeAddresses(out, 2, addresses);
         });
     }
 
@@ -54,31 +52,11 @@ record PunchMessage(int type, List<Multiaddr> addresses) {
      * @throws IOException if it is malformed or of another type than the wanted one
      */
     static PunchMessage decode(byte[] message, int wanted) throws IOException {
-        int[] type = {-1};
-        List<Multiaddr> addresses = new ArrayList<>();
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.varint(1)) {
-                type[0] = in.readEnum();
-            } else if (tag == Proto.bytes(2)) {
-                byte[] address = in.readByteArray();
-                if (addresses.size() < MAX_ADDRESSES && address.length > 0) {
-                    add(address, addresses);
-                }
-            } else {
-                in.skipField(tag);
-            }
-        });
-        if (type[0] != wanted) {
-            throw new IOException("hole punching message of type " + type[0] + ", not " + wanted);
+        ProtoMessage fields = ProtoMessage.of(message);
+        int type = (int) fields.number(1, -1);
+        if (type != wanted) {
+            throw new IOException("hole punching message of type " + type + ", not " + wanted);
         }
-        return new PunchMessage(type[0], addresses);
-    }
-
-    private static void add(byte[] address, List<Multiaddr> addresses) {
-        try {
-            addresses.add(Multiaddr.ofBytes(address));
-        } catch (IllegalArgumentException e) {
-            // a transport that we do not know
-        }
+        return new PunchMessage(type, fields.addresses(2, MAX_ADDRESSES));
     }
 }

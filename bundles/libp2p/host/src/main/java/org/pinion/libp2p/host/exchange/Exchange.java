@@ -20,6 +20,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.libp2p.api.MessageReader;
 import org.pinion.libp2p.api.MessageWriter;
 import org.pinion.libp2p.api.Stream;
@@ -73,15 +75,28 @@ public final class Exchange {
                                 () -> CompletableFuture.failedFuture(new IOException("no message, the stream ended"))));
     }
 
+    /** Decodes a message, as a step of a chain of futures. */
+    public static <T> CompletableFuture<T> decode(byte[] message, ProtoMessage.Decoder<byte[], T> decoder) {
+        try {
+            return CompletableFuture.completedFuture(decoder.decode(message));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
     /** Sends a question and gives the next message. */
     public CompletableFuture<byte[]> ask(byte[] question) {
         return write(question).thenCompose(done -> read());
     }
 
-    /** Says no more and waits for no more. */
-    public void end() {
-        limit.cancel(false);
-        stream.close();
+    /** Closes the stream, or gives up if there was an error. */
+    public void end(@Nullable Throwable error) {
+        if (error == null) {
+            limit.cancel(false);
+            stream.close();
+        } else {
+            fail();
+        }
     }
 
     /** Gives up. */

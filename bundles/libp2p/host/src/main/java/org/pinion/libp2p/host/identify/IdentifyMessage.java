@@ -14,9 +14,12 @@
 package org.pinion.libp2p.host.identify;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -58,9 +61,7 @@ public record IdentifyMessage(
             if (publicKey.length > 0) {
                 out.writeByteArray(1, publicKey);
             }
-            for (Multiaddr address : listenAddresses) {
-                out.writeByteArray(2, address.bytes());
-            }
+            Proto.writeAddresses(out, 2, listenAddresses);
             for (String protocol : protocols) {
                 out.writeString(3, protocol);
             }
@@ -85,33 +86,17 @@ public record IdentifyMessage(
      * @throws IOException if it is malformed
      */
     public static IdentifyMessage decode(byte[] message) throws IOException {
-        byte[][] bytes = new byte[9][0];
-        String[] texts = new String[7];
-        List<byte[]> addresses = new ArrayList<>();
-        List<String> protocols = new ArrayList<>();
-        Proto.read(message, (tag, in) -> {
-            int field = tag >>> 3;
-            if (field > 8 || tag != Proto.bytes(field)) {
-                in.skipField(tag);
-                return;
-            }
-            switch (field) {
-                case 2 -> addresses.add(in.readByteArray());
-                case 3 -> protocols.add(in.readString());
-                case 5, 6 -> texts[field] = in.readString();
-                default -> bytes[field] = in.readByteArray();
-            }
-        });
+        ProtoMessage fields = ProtoMessage.of(message);
+        List<String> protocols = fields.list(3, name -> new String(name, StandardCharsets.UTF_8));
         protocols.removeIf(protocol -> protocol.isEmpty() || protocol.length() > MAX_PROTOCOL_LENGTH);
-        List<Multiaddr> observed = parseAddresses(List.of(bytes[4]), 1);
         return new IdentifyMessage(
-                bytes[1],
-                parseAddresses(addresses, MAX_ADDRESSES),
+                fields.bytes(1),
+                fields.addresses(2, MAX_ADDRESSES),
                 protocols.subList(0, Math.min(MAX_PROTOCOLS, protocols.size())),
-                observed.isEmpty() ? null : observed.get(0),
-                texts[5],
-                texts[6],
-                bytes[8]);
+                ProtoMessage.address(fields.bytes(4)),
+                fields.lenientText(5),
+                fields.lenientText(6),
+                fields.bytes(8));
     }
 
     /** This message completed by a later one: lists add up, single values of the later one win. */
@@ -130,24 +115,5 @@ public record IdentifyMessage(
         List<T> all = new ArrayList<>(first);
         all.addAll(second);
         return all.subList(0, Math.min(limit, all.size()));
-    }
-
-    /** Reads binary addresses; those that we do not understand are skipped, as every peer does. */
-    static List<Multiaddr> parseAddresses(List<byte[]> binary, int limit) {
-        List<Multiaddr> addresses = new ArrayList<>();
-        for (byte[] bytes : binary) {
-            if (addresses.size() == limit) {
-                break;
-            }
-            if (bytes.length == 0) {
-                continue;
-            }
-            try {
-                addresses.add(Multiaddr.ofBytes(bytes));
-            } catch (IllegalArgumentException e) {
-                continue;
-            }
-        }
-        return addresses;
     }
 }

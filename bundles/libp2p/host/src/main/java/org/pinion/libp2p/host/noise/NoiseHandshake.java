@@ -15,9 +15,9 @@ package org.pinion.libp2p.host.noise;
 
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import org.bouncycastle.crypto.params.X25519PrivateKeyParameters;
 import org.bouncycastle.crypto.params.X25519PublicKeyParameters;
+import org.bouncycastle.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +94,7 @@ public final class NoiseHandshake {
         state.mixKey(agree(localEphemeral, known(remoteEphemeral)));
         byte[] s = state.encryptAndHash(localStaticKey());
         state.mixKey(agree(localStatic, known(remoteEphemeral)));
-        return concat(e, s, state.encryptAndHash(payload));
+        return Arrays.concatenate(e, s, state.encryptAndHash(payload));
     }
 
     /** Initiator: takes the second message; returns its payload. */
@@ -116,7 +116,7 @@ public final class NoiseHandshake {
     public byte[] writeThird(byte[] payload) throws GeneralSecurityException {
         byte[] s = state.encryptAndHash(localStaticKey());
         state.mixKey(agree(localStatic, known(remoteEphemeral)));
-        return concat(s, state.encryptAndHash(payload));
+        return Arrays.concatenate(s, state.encryptAndHash(payload));
     }
 
     /** Responder: takes the third message; returns its payload. The handshake is done. */
@@ -158,19 +158,5 @@ public final class NoiseHandshake {
             throw new IllegalStateException("handshake messages out of order");
         }
         return key;
-    }
-
-    private static byte[] concat(byte[]... parts) {
-        int length = 0;
-        for (byte[] part : parts) {
-            length += part.length;
-        }
-        byte[] all = new byte[length];
-        int at = 0;
-        for (byte[] part : parts) {
-            System.arraycopy(part, 0, all, at, part.length);
-            at += part.length;
-        }
-        return all;
     }
 }

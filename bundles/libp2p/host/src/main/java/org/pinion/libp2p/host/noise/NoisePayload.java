@@ -13,16 +13,13 @@
  */
 package org.pinion.libp2p.host.noise;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.util.Arrays;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.ipld.multiformats.PublicKey;
 
@@ -45,7 +42,8 @@ public record NoisePayload(byte[] identityKey, byte[] signature, List<String> mu
 
     /** Signs our Noise key. */
     public static NoisePayload create(PrivateKey identity, byte[] noiseKey, List<String> muxers) {
-        return new NoisePayload(identity.publicKey().marshal(), identity.sign(signed(noiseKey)), muxers);
+        return new NoisePayload(
+                identity.publicKey().marshal(), identity.sign(Arrays.concatenate(DOMAIN, noiseKey)), muxers);
     }
 
     /**
@@ -59,7 +57,7 @@ public record NoisePayload(byte[] identityKey, byte[] signature, List<String> mu
         boolean good;
         try {
             key = PublicKey.unmarshal(identityKey);
-            good = key.verify(signed(noiseKey), signature);
+            good = key.verify(Arrays.concatenate(DOMAIN, noiseKey), signature);
         } catch (IllegalArgumentException e) {
             throw new GeneralSecurityException("unusable identity key: " + e.getMessage(), e);
         }
@@ -69,34 +67,19 @@ public record NoisePayload(byte[] identityKey, byte[] signature, List<String> mu
         return key;
     }
 
-    private static byte[] signed(byte[] noiseKey) {
-        byte[] data = new byte[DOMAIN.length + noiseKey.length];
-        System.arraycopy(DOMAIN, 0, data, 0, DOMAIN.length);
-        System.arraycopy(noiseKey, 0, data, DOMAIN.length, noiseKey.length);
-        return data;
-    }
-
     /** The protobuf message. */
     public byte[] encode() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        ByteArrayOutputStream extensions = new ByteArrayOutputStream(64);
-        try {
-            CodedOutputStream inner = CodedOutputStream.newInstance(extensions);
-            for (String muxer : muxers) {
-                inner.writeString(2, muxer);
-            }
-            inner.flush();
-            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        return Proto.write(out -> {
             out.writeByteArray(1, identityKey);
             out.writeByteArray(2, signature);
             if (!muxers.isEmpty()) {
-                out.writeByteArray(4, extensions.toByteArray());
+                out.writeByteArray(4, Proto.write(extensions -> {
+                    for (String muxer : muxers) {
+                        extensions.writeString(2, muxer);
+                    }
+                }));
             }
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
+        });
     }
 
     /**
@@ -105,36 +88,15 @@ public record NoisePayload(byte[] identityKey, byte[] signature, List<String> mu
      * @throws GeneralSecurityException if it is malformed
      */
     public static NoisePayload decode(byte[] message) throws GeneralSecurityException {
-        byte[] key = new byte[0];
-        byte[] signature = new byte[0];
-        List<String> muxers = new ArrayList<>();
         try {
-            CodedInputStream in = CodedInputStream.newInstance(message);
-            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                switch (tag) {
-                    case (1 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED -> key = in.readByteArray();
-                    case (2 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED -> signature = in.readByteArray();
-                    case (4 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED -> readExtensions(in.readByteArray(), muxers);
-                    default -> in.skipField(tag);
-                }
-            }
+            ProtoMessage fields = ProtoMessage.of(message);
+            List<String> muxers = fields.message(4).list(2, name -> new String(name, StandardCharsets.UTF_8));
+            return new NoisePayload(
+                    fields.bytes(1),
+                    fields.bytes(2),
+                    muxers.stream().limit(MAX_MUXERS).toList());
         } catch (IOException e) {
             throw new GeneralSecurityException("malformed handshake payload: " + e.getMessage(), e);
-        }
-        return new NoisePayload(key, signature, muxers);
-    }
-
-    private static void readExtensions(byte[] message, List<String> muxers) throws IOException {
-        CodedInputStream in = CodedInputStream.newInstance(message);
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            if (tag == ((2 << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED)) {
-                String muxer = in.readString();
-                if (muxers.size() < MAX_MUXERS) {
-                    muxers.add(muxer);
-                }
-            } else {
-                in.skipField(tag);
-            }
         }
     }
 }

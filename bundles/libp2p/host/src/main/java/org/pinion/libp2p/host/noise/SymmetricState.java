@@ -15,11 +15,11 @@ package org.pinion.libp2p.host.noise;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multihash;
 
 /**
  * Chaining key and transcript hash of a handshake. Not thread-safe.
@@ -45,13 +45,7 @@ final class SymmetricState {
     }
 
     void mixHash(byte[] data) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            sha.update(hash);
-            hash = sha.digest(data);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime lacks SHA-256", e);
-        }
+        hash = Multihash.sha256(hash, data).digest();
     }
 
     void mixKey(byte[] input) {

@@ -19,16 +19,15 @@ import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicSslEngine;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.util.AttributeKey;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.host.tls.ChainCheck;
 import org.pinion.libp2p.host.tls.PeerCheck;
 import org.pinion.libp2p.host.tls.TlsSecurity;
 
@@ -101,56 +100,17 @@ final class QuicTls {
     }
 
     /** Asks the check of the connection. */
-    private final class ByEngine extends X509ExtendedTrustManager {
-        private PeerCheck of(SSLEngine engine) throws CertificateException {
+    private final class ByEngine extends ChainCheck {
+        @Override
+        public void check(X509Certificate[] chain, @Nullable SSLEngine engine) throws CertificateException {
+            if (engine == null) {
+                throw new CertificateException("QUIC has no sockets of its own to check a certificate for");
+            }
             PeerCheck check = checks.get(engine);
             if (check == null) {
                 throw new CertificateException("the connection is gone");
             }
-            return check;
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-                throws CertificateException {
-            of(engine).checkClientTrusted(chain, type, engine);
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-                throws CertificateException {
-            of(engine).checkServerTrusted(chain, type, engine);
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-                throws CertificateException {
-            throw noEngine();
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-                throws CertificateException {
-            throw noEngine();
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            throw noEngine();
-        }
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-            throw noEngine();
-        }
-
-        private static CertificateException noEngine() {
-            return new CertificateException("QUIC has no sockets of its own to check a certificate for");
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
+            check.check(chain, engine);
         }
     }
 }

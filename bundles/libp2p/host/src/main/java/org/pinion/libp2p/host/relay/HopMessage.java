@@ -15,7 +15,8 @@ package org.pinion.libp2p.host.relay;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.pinion.libp2p.host.identify.Proto;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 
 /**
  * A message between a relay and its client.
@@ -73,28 +74,16 @@ record HopMessage(
      * @throws IOException if it is malformed or has no type
      */
     static HopMessage decode(byte[] message) throws IOException {
-        int[] numbers = {-1, 0};
-        RelayPeer[] peer = {null};
-        Reservation[] reservation = {null};
-        RelayLimit[] limit = {null};
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.varint(1)) {
-                numbers[0] = in.readEnum();
-            } else if (tag == Proto.bytes(2)) {
-                peer[0] = RelayPeer.decode(in.readByteArray());
-            } else if (tag == Proto.bytes(3)) {
-                reservation[0] = Reservation.decode(in.readByteArray());
-            } else if (tag == Proto.bytes(4)) {
-                limit[0] = RelayLimit.decode(in.readByteArray());
-            } else if (tag == Proto.varint(5)) {
-                numbers[1] = in.readEnum();
-            } else {
-                in.skipField(tag);
-            }
-        });
-        if (numbers[0] < 0) {
+        ProtoMessage fields = ProtoMessage.of(message);
+        int type = (int) fields.number(1, -1);
+        if (type < 0) {
             throw new IOException("relay message without a type");
         }
-        return new HopMessage(numbers[0], peer[0], reservation[0], limit[0], numbers[1]);
+        return new HopMessage(
+                type,
+                fields.message(2, RelayPeer::decode),
+                fields.message(3, Reservation::decode),
+                fields.message(4, RelayLimit::decode),
+                (int) fields.number(5, 0));
     }
 }

@@ -14,7 +14,8 @@
 package org.pinion.libp2p.host.relay;
 
 import java.io.IOException;
-import org.pinion.libp2p.host.identify.Proto;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 
 /**
  * What a relay allows a connection.
@@ -31,17 +32,7 @@ record RelayLimit(long seconds, long bytes) {
         });
     }
 
-    static RelayLimit decode(byte[] message) throws IOException {
-        long[] values = new long[2];
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.varint(1)) {
-                values[0] = Integer.toUnsignedLong(in.readUInt32());
-            } else if (tag == Proto.varint(2)) {
-                values[1] = in.readUInt64();
-            } else {
-                in.skipField(tag);
-            }
-        });
-        return new RelayLimit(values[0], values[1]);
+    static RelayLimit decode(ProtoMessage fields) throws IOException {
+        return new RelayLimit(Integer.toUnsignedLong((int) fields.number(1, 0)), fields.number(2, 0));
     }
 }

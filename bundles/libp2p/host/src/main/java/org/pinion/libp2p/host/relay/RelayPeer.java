@@ -14,12 +14,11 @@
 package org.pinion.libp2p.host.relay;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.libp2p.host.identify.Proto;
 
 /**
  * A peer in a message of the relay protocols.
@@ -39,44 +38,15 @@ record RelayPeer(PeerId id, List<Multiaddr> addresses) {
     byte[] encode() {
         return Proto.write(out -> {
             out.writeByteArray(1, id.bytes());
-            for (Multiaddr address : addresses) {
-                out.writeByteArray(2, address.bytes());
-            }
+            Proto.writeAddresses(out, 2, addresses);
         });
     }
 
-    static RelayPeer decode(byte[] message) throws IOException {
-        byte[][] id = {new byte[0]};
-        List<Multiaddr> addresses = new ArrayList<>();
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.bytes(1)) {
-                id[0] = in.readByteArray();
-            } else if (tag == Proto.bytes(2)) {
-                add(in.readByteArray(), addresses);
-            } else {
-                in.skipField(tag);
-            }
-        });
+    static RelayPeer decode(ProtoMessage fields) throws IOException {
         try {
-            return new RelayPeer(PeerId.ofBytes(id[0]), addresses);
+            return new RelayPeer(PeerId.ofBytes(fields.bytes(1)), fields.addresses(2, MAX_ADDRESSES));
         } catch (IllegalArgumentException e) {
             throw new IOException("malformed peer id in a relay message: " + e.getMessage(), e);
-        }
-    }
-
-    /** Takes a binary address; others may know more of them than we do. */
-    static void add(byte[] address, List<Multiaddr> addresses) {
-        Multiaddr parsed = parse(address);
-        if (parsed != null && addresses.size() < MAX_ADDRESSES) {
-            addresses.add(parsed);
-        }
-    }
-
-    private static @Nullable Multiaddr parse(byte[] address) {
-        try {
-            return Multiaddr.ofBytes(address);
-        } catch (IllegalArgumentException e) {
-            return null;
         }
     }
 }

@@ -14,10 +14,10 @@
 package org.pinion.libp2p.host.relay;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.libp2p.host.identify.Proto;
 
 /**
  * A place at a relay. Its voucher is not kept: nothing of ours shows it to anybody.
@@ -34,24 +34,11 @@ record Reservation(long expireSeconds, List<Multiaddr> addresses) {
     byte[] encode() {
         return Proto.write(out -> {
             out.writeUInt64(1, expireSeconds);
-            for (Multiaddr address : addresses) {
-                out.writeByteArray(2, address.bytes());
-            }
+            Proto.writeAddresses(out, 2, addresses);
         });
     }
 
-    static Reservation decode(byte[] message) throws IOException {
-        long[] expire = {0};
-        List<Multiaddr> addresses = new ArrayList<>();
-        Proto.read(message, (tag, in) -> {
-            if (tag == Proto.varint(1)) {
-                expire[0] = in.readUInt64();
-            } else if (tag == Proto.bytes(2)) {
-                RelayPeer.add(in.readByteArray(), addresses);
-            } else {
-                in.skipField(tag);
-            }
-        });
-        return new Reservation(expire[0], addresses);
+    static Reservation decode(ProtoMessage fields) throws IOException {
+        return new Reservation(fields.number(1, 0), fields.addresses(2, RelayPeer.MAX_ADDRESSES));
     }
 }

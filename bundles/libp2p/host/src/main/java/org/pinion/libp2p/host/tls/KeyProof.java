@@ -13,10 +13,14 @@
  */
 package org.pinion.libp2p.host.tls;
 
-import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERSequence;
+import org.bouncycastle.util.Arrays;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.ipld.multiformats.PublicKey;
 
@@ -44,7 +48,7 @@ record KeyProof(byte[] identityKey, byte[] signature) {
 
     /** Signs the key of a certificate. */
     static KeyProof create(PrivateKey identity, byte[] certificateKey) {
-        return new KeyProof(identity.publicKey().marshal(), identity.sign(signed(certificateKey)));
+        return new KeyProof(identity.publicKey().marshal(), identity.sign(Arrays.concatenate(DOMAIN, certificateKey)));
     }
 
     /**
@@ -58,7 +62,7 @@ record KeyProof(byte[] identityKey, byte[] signature) {
         boolean good;
         try {
             key = PublicKey.unmarshal(identityKey);
-            good = key.verify(signed(certificateKey), signature);
+            good = key.verify(Arrays.concatenate(DOMAIN, certificateKey), signature);
         } catch (IllegalArgumentException e) {
             throw new CertificateException("unusable identity key: " + e.getMessage(), e);
         }
@@ -68,34 +72,13 @@ record KeyProof(byte[] identityKey, byte[] signature) {
         return key;
     }
 
-    private static byte[] signed(byte[] certificateKey) {
-        return ByteBuffer.allocate(DOMAIN.length + certificateKey.length)
-                .put(DOMAIN)
-                .put(certificateKey)
-                .array();
-    }
-
     /** The DER value of the extension. */
     byte[] encode() {
-        ByteArrayOutputStream content = new ByteArrayOutputStream(256);
-        write(content, OCTET_STRING, identityKey);
-        write(content, OCTET_STRING, signature);
-        ByteArrayOutputStream all = new ByteArrayOutputStream(256);
-        write(all, SEQUENCE, content.toByteArray());
-        return all.toByteArray();
-    }
-
-    private static void write(ByteArrayOutputStream out, int tag, byte[] content) {
-        out.write(tag);
-        int length = content.length;
-        if (length > 0xff) {
-            out.write(0x82);
-            out.write(length >>> 8);
-        } else if (length > 0x7f) {
-            out.write(0x81);
+        try {
+            return new DERSequence(new DEROctetString(identityKey), new DEROctetString(signature)).getEncoded();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        out.write(length);
-        out.writeBytes(content);
     }
 
     /**

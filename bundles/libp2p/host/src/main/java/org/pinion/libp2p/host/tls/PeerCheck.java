@@ -13,13 +13,11 @@
  */
 package org.pinion.libp2p.host.tls;
 
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PublicKey;
@@ -27,7 +25,7 @@ import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.NetworkException.Reason;
 
 /** Checks the certificate of the peer of one connection. Thread-safe. */
-public final class PeerCheck extends X509ExtendedTrustManager {
+public final class PeerCheck extends ChainCheck {
     private final Optional<PeerId> expected;
     private volatile @Nullable PublicKey proved;
     private volatile @Nullable PeerId wrongPeer;
@@ -51,7 +49,8 @@ public final class PeerCheck extends X509ExtendedTrustManager {
         return new NetworkException(Reason.HANDSHAKE_FAILED, protocol + ": " + why, cause);
     }
 
-    private void check(X509Certificate[] chain) throws CertificateException {
+    @Override
+    public void check(X509Certificate[] chain, @Nullable SSLEngine engine) throws CertificateException {
         PublicKey key = PeerCertificate.verify(chain, Clock.systemUTC());
         PeerId peer = PeerId.of(key);
         if (expected.isPresent() && !expected.get().equals(peer)) {
@@ -59,40 +58,5 @@ public final class PeerCheck extends X509ExtendedTrustManager {
             throw new CertificateException("the peer is " + peer);
         }
         proved = key;
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        check(chain);
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-        return new X509Certificate[0];
     }
 }

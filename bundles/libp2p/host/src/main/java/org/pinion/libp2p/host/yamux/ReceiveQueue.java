@@ -28,10 +28,6 @@ final class ReceiveQueue {
 
     private final ArrayDeque<ByteBuffer> chunks = new ArrayDeque<>(2);
 
-    boolean isEmpty() {
-        return chunks.isEmpty();
-    }
-
     /** Copies {@code count} bytes; chunks are filled from position on, and handed out flipped. */
     void add(ByteBuf in, int count) {
         int left = count;

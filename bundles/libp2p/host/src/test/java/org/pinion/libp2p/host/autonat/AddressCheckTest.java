@@ -32,6 +32,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipld.dag.protobuf.Proto;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -46,7 +47,6 @@ import org.pinion.libp2p.host.autonat.AddressMessage.Answer;
 import org.pinion.libp2p.host.autonat.AddressMessage.Payment;
 import org.pinion.libp2p.host.autonat.AddressMessage.Price;
 import org.pinion.libp2p.host.autonat.AddressMessage.Question;
-import org.pinion.libp2p.host.identify.Proto;
 
 /** The second version of AutoNAT: our client and our server, with dials that the test makes up. */
 class AddressCheckTest {

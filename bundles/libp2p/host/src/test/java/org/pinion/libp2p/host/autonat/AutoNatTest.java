@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipld.dag.protobuf.Proto;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -36,7 +37,6 @@ import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.MessageWriter;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.host.Vectors;
-import org.pinion.libp2p.host.identify.Proto;
 
 class AutoNatTest {
     private static final PeerId PEER =

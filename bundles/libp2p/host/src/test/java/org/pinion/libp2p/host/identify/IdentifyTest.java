@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.pinion.ipld.dag.protobuf.PeerRecord;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
@@ -72,7 +73,8 @@ class IdentifyTest {
         JsonNode vector = Vectors.vector("identify", RECORD);
         long seq = vector.at("/decoded/seq").asLong();
         PeerRecord made = new PeerRecord(identity().id(), seq, ADDRESSES);
-        assertThat(hex(made.seal(identity()))).isEqualTo(vector.get("hex").asText());
+        assertThat(hex(made.seal(identity().publicKey(), identity()::sign)))
+                .isEqualTo(vector.get("hex").asText());
         assertThat(PeerRecord.open(hex(vector.get("hex").asText()))).isEqualTo(made);
     }
 
@@ -85,7 +87,7 @@ class IdentifyTest {
             assertThatThrownBy(() -> PeerRecord.open(changed)).isInstanceOf(IOException.class);
         }
         Key other = new Key(PrivateKey.ofEd25519Seed(new byte[32]));
-        byte[] borrowed = new PeerRecord(identity().id(), 1, ADDRESSES).seal(other);
+        byte[] borrowed = new PeerRecord(identity().id(), 1, ADDRESSES).seal(other.publicKey(), other::sign);
         assertThatThrownBy(() -> PeerRecord.open(borrowed)).hasMessageContaining("signed by another peer");
     }
 

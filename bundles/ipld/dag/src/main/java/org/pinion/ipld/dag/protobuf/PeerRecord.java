@@ -11,18 +11,18 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.libp2p.host.identify;
+package org.pinion.ipld.dag.protobuf;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PublicKey;
 import org.pinion.ipld.multiformats.Varint;
-import org.pinion.libp2p.api.Identity;
 
 /**
  * The addresses of a peer, signed by it.
@@ -41,12 +41,12 @@ public record PeerRecord(PeerId peer, long seq, List<Multiaddr> addresses) {
         addresses = List.copyOf(addresses);
     }
 
-    /** The signed envelope. */
-    public byte[] seal(Identity identity) {
+    /** Returns the envelope, signed by {@code signer} with the private half of {@code key}. */
+    public byte[] seal(PublicKey key, UnaryOperator<byte[]> signer) {
         byte[] payload = encode();
-        byte[] signature = identity.sign(signed(PAYLOAD_TYPE, payload));
+        byte[] signature = signer.apply(signed(PAYLOAD_TYPE, payload));
         return Proto.write(out -> {
-            out.writeByteArray(1, identity.publicKey().marshal());
+            out.writeByteArray(1, key.marshal());
             out.writeByteArray(2, PAYLOAD_TYPE);
             out.writeByteArray(3, payload);
             out.writeByteArray(5, signature);
@@ -60,25 +60,17 @@ public record PeerRecord(PeerId peer, long seq, List<Multiaddr> addresses) {
      *     another key than that of the peer in it
      */
     public static PeerRecord open(byte[] envelope) throws IOException {
-        byte[][] fields = new byte[6][0];
-        Proto.read(envelope, (tag, in) -> {
-            int field = tag >>> 3;
-            if (field < fields.length && tag == Proto.bytes(field)) {
-                fields[field] = in.readByteArray();
-            } else {
-                in.skipField(tag);
-            }
-        });
-        byte[] type = fields[2];
-        byte[] payload = fields[3];
-        if (type.length != 2 || type[0] != PAYLOAD_TYPE[0] || type[1] != PAYLOAD_TYPE[1]) {
+        ProtoMessage fields = ProtoMessage.of(envelope);
+        byte[] type = fields.bytes(2);
+        byte[] payload = fields.bytes(3);
+        if (!Arrays.equals(type, PAYLOAD_TYPE)) {
             throw new IOException("the envelope holds no peer record");
         }
         PublicKey key;
         boolean good;
         try {
-            key = PublicKey.unmarshal(fields[1]);
-            good = key.verify(signed(type, payload), fields[5]);
+            key = PublicKey.unmarshal(fields.bytes(1));
+            good = key.verify(signed(type, payload), fields.bytes(5));
         } catch (IllegalArgumentException e) {
             throw new IOException("the envelope's key is unusable: " + e.getMessage(), e);
         }
@@ -103,29 +95,13 @@ public record PeerRecord(PeerId peer, long seq, List<Multiaddr> addresses) {
     }
 
     private static PeerRecord decode(byte[] payload) throws IOException {
-        byte[][] peer = {new byte[0]};
-        long[] seq = {0};
-        List<byte[]> addresses = new ArrayList<>();
-        Proto.read(payload, (tag, in) -> {
-            if (tag == Proto.bytes(1)) {
-                peer[0] = in.readByteArray();
-            } else if (tag == Proto.varint(2)) {
-                seq[0] = in.readUInt64();
-            } else if (tag == Proto.bytes(3)) {
-                Proto.read(in.readByteArray(), (innerTag, inner) -> {
-                    if (innerTag == Proto.bytes(1)) {
-                        addresses.add(inner.readByteArray());
-                    } else {
-                        inner.skipField(innerTag);
-                    }
-                });
-            } else {
-                in.skipField(tag);
-            }
-        });
+        ProtoMessage fields = ProtoMessage.of(payload);
+        List<Multiaddr> addresses = fields.messages(3, info -> ProtoMessage.address(info.bytes(1)));
         try {
             return new PeerRecord(
-                    PeerId.ofBytes(peer[0]), seq[0], IdentifyMessage.parseAddresses(addresses, MAX_ADDRESSES));
+                    PeerId.ofBytes(fields.bytes(1)),
+                    fields.number(2, 0),
+                    addresses.stream().limit(MAX_ADDRESSES).toList());
         } catch (IllegalArgumentException e) {
             throw new IOException("malformed peer record: " + e.getMessage(), e);
         }
@@ -137,8 +113,6 @@ public record PeerRecord(PeerId peer, long seq, List<Multiaddr> addresses) {
             Varint.write(part.length, out);
             out.put(part);
         }
-        byte[] all = new byte[out.flip().remaining()];
-        out.get(all);
-        return all;
+        return Arrays.copyOf(out.array(), out.position());
     }
 }
