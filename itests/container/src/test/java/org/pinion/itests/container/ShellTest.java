@@ -78,12 +78,15 @@ class ShellTest {
                 .startsWith(CID);
         assertThat(shell("cluster:pin-ls bafkqabtxn5zgyzak").exitCode()).isEqualTo(1);
         assertThat(shell("cluster:status | grep -c PINNED").expectSuccess()).matches("[1-9][0-9]*\\n");
-        assertThat(shell("cluster:components | head -1").expectSuccess()).matches("TYPE .*\\n");
-        assertThat(shell("cluster:status | grep -E 'PINNED|ERROR' | wc -l").expectSuccess())
+        assertThat(shell("cluster:components | head -n 1").expectSuccess()).matches("TYPE .*\\n");
+        assertThat(shell("cluster:status | grep '(PINNED|ERROR)' | wc -l").expectSuccess())
                 .matches("[1-9][0-9]*\\n");
-        assertThat(shell("cluster:status | grep nothing").exitCode()).isEqualTo(1);
-        assertThat(shell("cluster:status | grep -q nothing; echo next").expectSuccess())
+        assertThat(shell("cluster:status | grep -c nothing").expectSuccess()).isEqualTo("0\n");
+        assertThat(shell("cluster:status | grep nothing; echo next").expectSuccess())
                 .isEqualTo("next\n");
+        assertThat(shell("cluster:status | shell:grep -c PINNED").expectSuccess())
+                .as("GrepCommand can go when Karaf counts correctly")
+                .isEqualTo("0\n");
         Program.Result beforePipe = shell("cluster:pin-ls bafkqabtxn5zgyzak | wc -l");
         assertThat(beforePipe.exitCode()).isEqualTo(1);
         assertThat(beforePipe.err()).contains("not part of the pinset");

@@ -13,7 +13,6 @@
  */
 package org.pinion.cli.shell;
 
-import java.util.List;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.CommandSessionListener;
 import org.apache.karaf.shell.api.console.Command;
@@ -37,7 +36,7 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
-/** Puts the {@code cluster:*} commands and the text filters into the shell, and follows the commands that bundles contribute. */
+/** Puts the {@code cluster:*} commands and {@code grep} into the shell, and follows the commands that bundles contribute. */
 @Component(
         service = {ClusterCommands.class, CommandSessionListener.class},
         immediate = true)
@@ -51,8 +50,8 @@ public final class ClusterCommands implements CommandSessionListener {
     private final BundleContext context;
     private final Executors executors;
     private final Part<EndpointRegistry> endpoints;
+    private final Command grep = new GrepCommand();
     private @Nullable CommandTable table;
-    private List<? extends Command> filters = List.of();
     private @Nullable EndpointRegistry bound;
     private boolean closed;
 
@@ -81,8 +80,7 @@ public final class ClusterCommands implements CommandSessionListener {
                         () -> new BundleServices(context),
                         () -> new InProcessTransport(endpoints, parts.of(AuditLog.class), workers),
                         executors.clock()));
-        filters = TextCommand.all();
-        filters.forEach(registry::register);
+        registry.register(grep);
         if (bound != null) {
             endpointsChanged(bound);
         }
@@ -131,8 +129,8 @@ public final class ClusterCommands implements CommandSessionListener {
             closed = true;
             if (table != null) {
                 table.close();
+                registry.unregister(grep);
             }
-            filters.forEach(registry::unregister);
         }
         parts.close();
         workers.close();

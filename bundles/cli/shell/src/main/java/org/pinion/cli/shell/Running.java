@@ -15,9 +15,7 @@ package org.pinion.cli.shell;
 
 import java.util.HashSet;
 import java.util.Set;
-import org.apache.felix.service.command.Job;
 import org.apache.karaf.shell.api.console.Session;
-import org.jspecify.annotations.Nullable;
 
 /** The threads that run one line of commands, or those of one terminal, so that an interrupt reaches them. Any thread. */
 final class Running {
@@ -25,9 +23,6 @@ final class Running {
 
     private final Set<Thread> threads = new HashSet<>();
     private boolean interrupted;
-    private @Nullable Job failed;
-    private int status;
-    private @Nullable Job last;
 
     /** What an interrupt ends in a session. */
     static Running of(Session session) {
@@ -58,22 +53,6 @@ final class Running {
     synchronized void interrupt() {
         interrupted = true;
         threads.forEach(Thread::interrupt);
-    }
-
-    /** A command of this job, the last one behind its pipes, ended with a status and without an error. */
-    synchronized void ended(Job job, int with) {
-        failed = job;
-        status = with;
-    }
-
-    /** A job of this line is over. */
-    synchronized void over(Job job) {
-        last = job;
-    }
-
-    /** The status of the last job. */
-    synchronized int status() {
-        return last != null && last == failed ? status : 0;
     }
 
     synchronized boolean isInterrupted() {

@@ -98,7 +98,7 @@ final class ShellSession {
             if (result != null) {
                 current.out.println(result);
             }
-            status = Math.max(line.status(), statusBeforePipe(current.session));
+            status = statusBeforePipe(current.session);
         } catch (Exception e) {
             status = line.isInterrupted() ? ShellFailure.INTERRUPTED : ShellFailure.statusOf(e);
             line.end();
@@ -139,23 +139,14 @@ final class ShellSession {
             PrintStream out = output(Kind.OUT);
             PrintStream err = output(Kind.ERR);
             current = new Script(withOwnCommands(sessions.create(InputStream.nullInputStream(), out, err)), out, err);
-            if (current.session.get(".commandSession") instanceof CommandSession commands) {
-                commands.setJobListener((job, before, now) -> over(job, now));
-            }
             script = current;
         }
         return current;
     }
 
-    private synchronized void over(Job job, Job.Status now) {
-        if (now == Job.Status.Done) {
-            running.over(job);
-        }
-    }
-
     /** Without a scope, {@code status} and {@code id} are the cluster's as in ctl, while {@code cat} and {@code ls} stay the shell's. */
     private static String scopes(String karafs) {
-        return TextCommand.SCOPE + ":shell:" + CompletedCommand.SCOPE + ":" + karafs;
+        return GrepCommand.SCOPE + ":shell:" + CompletedCommand.SCOPE + ":" + karafs;
     }
 
     private Session withOwnCommands(Session session) {
