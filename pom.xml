@@ -208,6 +208,7 @@
     <karaf.version>4.4.10</karaf.version>
     <fuse.version>7.1.0</fuse.version>
     <mimedb.version>1.54.0</mimedb.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <msgpack.version>0.9.12</msgpack.version>
     <netty.version>4.2.22.Final</netty.version>
@@ -394,6 +395,11 @@
         <groupId>org.shredzone.acme4j</groupId>
         <artifactId>acme4j-client</artifactId>
         <version>${acme4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>de.siegmar</groupId>

@@ -22,5 +22,9 @@
       <groupId>org.pinion</groupId>
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -27,6 +27,9 @@
   <feature name="pinion-msgpack" description="MessagePack, the encoding of RPC calls and metrics" version="${msgpack.version}">
     <bundle start-level="40" dependency="true">mvn:org.msgpack/msgpack-core/${msgpack.version}</bundle>
   </feature>
+  <feature name="pinion-commons-io" description="Commons IO, which reads byte-order marks" version="${commons-io.version}">
+    <bundle start-level="40" dependency="true">mvn:commons-io/commons-io/${commons-io.version}</bundle>
+  </feature>
   <feature name="pinion-fastcsv" description="FastCSV, which reads lists of pins" version="${fastcsv.version}">
     <bundle start-level="40" dependency="true">mvn:de.siegmar/fastcsv/${fastcsv.version}</bundle>
   </feature>
@@ -115,6 +118,7 @@
     <feature>pinion-scr</feature>
     <feature>pinion-bouncycastle</feature>
     <feature>pinion-protobuf</feature>
+    <feature>pinion-commons-io</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.ipld.multiformats/${project.version}</bundle>
     <bundle start-level="50">mvn:org.pinion/org.pinion.ipld.dag/${project.version}</bundle>
     <bundle start-level="50">mvn:org.pinion/org.pinion.spi/${project.version}</bundle>

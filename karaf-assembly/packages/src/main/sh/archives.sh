@@ -20,7 +20,7 @@ here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 root=$here/../../../../..
 packages=$target/packages
 stage=$target/stage
-client='.*/system/(com/fasterxml|com/google/protobuf|io/netty|org/bouncycastle|org/slf4j)/.*'
+client='.*/system/(com/fasterxml|com/google/protobuf|commons-io|io/netty|org/bouncycastle|org/slf4j)/.*'
 client+='|.*/org\.pinion\.(cli\.catalogue|cli\.ctl|client|common|ipld\.dag|ipld\.multiformats|json|libp2p\.api|libp2p\.host|spi)/.*'
 rm -rf "$packages" "$stage"
 mkdir -p "$packages" "$stage"

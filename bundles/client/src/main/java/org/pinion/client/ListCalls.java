@@ -41,7 +41,7 @@ public final class ListCalls {
      * A list and how to send it.
      *
      * @param list its bytes; stays the caller's to close
-     * @param charset its encoding; empty to let the peer detect it
+     * @param charset its encoding if it has no byte-order mark; empty for UTF-8
      * @param dryRun whether nothing is to change
      * @param sender reads and sends the list on another thread than the caller's
      * @param selection which of its CIDs are meant

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.pinion.common.text.LineReader;
-import org.pinion.common.text.TextDecoder;
+import org.pinion.common.text.TextFile;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -84,7 +84,7 @@ final class DenylistParser {
     private long readHeader() throws IOException {
         StringBuilder header = new StringBuilder();
         try (InputStream in = Files.newInputStream(file)) {
-            LineReader lines = new LineReader(new TextDecoder(in, null), MAX_LINE_CHARS);
+            LineReader lines = new LineReader(in, MAX_LINE_CHARS);
             for (LineReader.Line line = lines.nextLine();
                     line != null && header.length() < MAX_HEADER_CHARS;
                     line = lines.nextLine()) {
@@ -95,7 +95,12 @@ final class DenylistParser {
                     checkHeader(header.toString());
                     return line.number();
                 }
-                header.append(line.text()).append('\n');
+                // The YAML parser would refuse the header for a description in another encoding.
+                header.append(
+                                TextFile.isMalformed(line.text())
+                                        ? line.text().replaceAll("\\P{ASCII}", "?")
+                                        : line.text())
+                        .append('\n');
             }
         }
         return header.indexOf("---") == 0 ? 1 : 0;
@@ -127,12 +132,14 @@ final class DenylistParser {
 
     private void readRules(long headerLines) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            TextDecoder decoder = new TextDecoder(in, null);
-            isOtherFormat = decoder.binaryFormat() != null;
-            LineReader lines = new LineReader(decoder, MAX_LINE_CHARS);
+            LineReader lines = new LineReader(in, MAX_LINE_CHARS);
             for (LineReader.Line line = lines.nextLine(); line != null; line = lines.nextLine()) {
                 String text = LineReader.strip(line.text());
                 int number = (int) Math.min(line.number(), Integer.MAX_VALUE);
+                if (number > headerLines && rules.size() == 0 && line.isBinary()) {
+                    isOtherFormat = true;
+                    fault(number, "the line " + TextFile.NOT_UTF_8);
+                }
                 if (number <= headerLines || text.isEmpty() || text.startsWith("#")) {
                     continue;
                 }
@@ -144,17 +151,18 @@ final class DenylistParser {
                 if (line.isTooLong()) {
                     fault(number, "the line is longer than 2 MiB");
                 } else {
-                    readRule(text, number, decoder.hasFallenBack());
+                    readRule(text, number);
                 }
-            }
-            if (isOtherFormat && faultCount == 0 && rules.size() == 0) {
-                fault(1, "it is " + decoder.binaryFormat());
             }
         }
     }
 
-    private void readRule(String text, int line, boolean isEncodingGuessed) {
+    private void readRule(String text, int line) {
         List<String> words = LineReader.words(text);
+        if (TextFile.isMalformed(words.get(0))) {
+            fault(line, "the line " + TextFile.NOT_UTF_8);
+            return;
+        }
         boolean endsWell = words.size() == 1 || words.get(1).chars().anyMatch(c -> c == ':' || c == '=' || c == '#');
         try {
             DenyRule rule = DenyRule.parse(words.get(0));
@@ -170,9 +178,6 @@ final class DenylistParser {
                 rules.add(DenyRule.parse(unbroken), line);
             } else if (!endsWell) {
                 fault(line, "the rule ends at the first space; write a space in a path as %20, and a comment after #");
-            }
-            if (isEncodingGuessed && words.get(0).chars().anyMatch(c -> c > '~')) {
-                fault(line, "the file is not UTF-8, so this path was read as Windows-1252; save the file as UTF-8");
             }
         } catch (IllegalArgumentException e) {
             // The line is not quoted, because problems are shown to users who may not read the list.

@@ -88,6 +88,18 @@ class DenylistFilesTest {
         return rules.blocks(IpfsPath.parse(fill(path)));
     }
 
+    @Test
+    void aRuleInAnotherEncodingIsReportedButAHeaderOrACommentIsNot() throws IOException {
+        Files.write(
+                folder.resolve("a.deny"),
+                fill("name: M\u00e4rz;---;/ipfs/$B/M\u00e4rz;/ipfs/$A # M\u00e4rz")
+                        .getBytes("windows-1252"));
+        RuleSet rules = start().denylist();
+
+        assertThat(rules.blocks(A)).isTrue();
+        assertThat(rules.lists().get(0).faults()).singleElement().asString().contains("a.deny:3: ", "save it as UTF-8");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             /ipfs/$A                         | /ipfs/$A1/x            | /ipfs/$B

@@ -20,12 +20,12 @@ import de.siegmar.fastcsv.reader.CsvRecordHandler;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import de.siegmar.fastcsv.reader.FieldModifier;
 import java.io.IOException;
+import java.io.Reader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.text.LineReader;
 import org.pinion.ipld.dag.path.ContentReferences;
@@ -35,12 +35,6 @@ import org.pinion.lists.Finding.Role;
 final class CsvRows {
     private static final int MAX_COLUMNS = 1024;
     private static final int MAX_LISTED_COLUMNS = 10;
-
-    /** After so many rows, or characters, without a CID in another column, the first one counts as the only one. */
-    private static final int MAX_HELD_ROWS = 10_000;
-
-    private static final int MAX_HELD_CHARS = 2 << 20;
-
     /** Quoted cells keep their blanks, so that an exported name is read back exactly. */
     private static final FieldModifier STRIP_UNQUOTED = new FieldModifier() {
         @Override
@@ -51,32 +45,21 @@ final class CsvRows {
 
     private final CsvLayout layout;
     private final ItemSelector items;
+    private final int cidColumn;
     private final List<ListField.@Nullable Heading> fields = new ArrayList<>();
     /** The columns that have no meaning, and have had no reference so far. */
     private final BitSet ignored = new BitSet();
-    /** Whether a heading says which column has the CIDs. */
-    private final boolean hasCidHeading;
-    /** Whether a row has had other content in a second column. */
-    private boolean hasRivalColumn;
-
-    /** The rows that wait until it is known which columns have CIDs. */
-    private final List<Runnable> held = new ArrayList<>();
-
-    private long heldChars;
-    private boolean isHolding;
 
     CsvRows(CsvLayout layout, ItemSelector items) {
         this.layout = layout;
         this.items = items;
+        cidColumn = layout.cidColumn();
         for (String text : layout.headings()) {
             ListField.Heading heading = ListField.of(text);
-            boolean isOwn = fields.size() == layout.cidColumn();
             boolean isOther = heading == null || heading.field() == ListField.CID;
-            ignored.set(fields.size(), isOther && !isOwn && !text.isBlank());
-            fields.add(isOther || isOwn ? null : heading);
+            ignored.set(fields.size(), isOther && fields.size() != cidColumn && !text.isBlank());
+            fields.add(heading);
         }
-        hasCidHeading =
-                !fields.isEmpty() && ListField.CID.isNamedBy(layout.headings().get(layout.cidColumn()));
     }
 
     @SuppressWarnings("removal") // Lists have text after closing quotes, and FastCSV offers no successor.
@@ -100,23 +83,19 @@ final class CsvRows {
                 .build();
     }
 
-    /** Reads the rest of the text. */
-    void read(LineReader text) throws IOException {
-        isHolding = !hasCidHeading && items.needsCertainColumn();
-        long offset = text.lineCount();
-        long nextLine = offset + 1;
-        try (CsvReader<CsvRecord> rows = parser(layout.separator(), layout.isPadded())
-                .skipEmptyLines(false)
-                .build(handler(), text)) {
-            for (CsvRecord row : rows) {
-                long line = offset + row.getStartingLineNumber();
+    /** Reads the rest of a text, of which some lines have been skipped. */
+    void read(Reader text, long linesBefore) throws IOException {
+        long nextLine = linesBefore + 1;
+        try {
+            // Closing the parser would close the caller's stream.
+            for (CsvRecord row : parser(layout.separator(), layout.isPadded())
+                    .skipEmptyLines(false)
+                    .build(handler(), text)) {
+                long line = linesBefore + row.getStartingLineNumber();
                 List<String> cells = row.getFields();
-                nextLine = line + 1 + lineBreaks(cells);
-                if (!isFiller(cells)) {
-                    rowInTurn(line, nextLine - 1, cells);
-                }
+                nextLine = line + (String.join(" ", cells) + " ").lines().count();
+                row(line, nextLine - 1, cells);
             }
-            release();
         } catch (UncheckedIOException e) {
             throw e.getCause();
         } catch (CsvParseException e) {
@@ -124,7 +103,6 @@ final class CsvRows {
             if (e.getCause() instanceof RuntimeException cause && !(cause instanceof CsvParseException)) {
                 throw cause;
             }
-            release();
             items.invalid(
                     nextLine, "the row is too long, or a quotation mark is misplaced" + PinListReader.REST_NOT_READ);
         }
@@ -137,49 +115,6 @@ final class CsvRows {
         }
     }
 
-    private static long lineBreaks(List<String> cells) {
-        long count = 0;
-        for (String cell : cells) {
-            if (cell.indexOf('\n') >= 0 || cell.indexOf('\r') >= 0) {
-                count += (cell + ".").lines().count() - 1;
-            }
-        }
-        return count;
-    }
-
-    /** Empty rows, comments, and the headings of a second file that was appended. */
-    private boolean isFiller(List<String> cells) {
-        return cells.stream().allMatch(String::isBlank)
-                || (TextLines.isComment(cells.get(0))
-                        && !CsvLayout.isReference(cells, layout.cidColumn())
-                        && cells.size() <= Math.max(1, layout.cidColumn()))
-                || (cells.size() == fields.size()
-                        && (!cells.get(layout.cidColumn()).isEmpty() || cells.equals(layout.headings()))
-                        && cells.get(layout.cidColumn())
-                                .replace("\ufeff", "")
-                                .equals(layout.headings().get(layout.cidColumn())));
-    }
-
-    private void rowInTurn(long line, long lastLine, List<String> cells) {
-        if (!isHolding) {
-            row(line, lastLine, cells);
-            return;
-        }
-        held.add(() -> row(line, lastLine, cells));
-        heldChars += cells.stream().mapToInt(cell -> cell.length() + 1).sum();
-        // Looking for the findings notices a rival column.
-        findings(line, cells, fields.isEmpty() ? withoutHeadings(cells) : options(cells));
-        if (hasRivalColumn || held.size() >= MAX_HELD_ROWS || heldChars > MAX_HELD_CHARS) {
-            release();
-        }
-    }
-
-    private void release() {
-        isHolding = false;
-        held.forEach(Runnable::run);
-        held.clear();
-    }
-
     private void row(long line, long lastLine, List<String> cells) {
         if (lastLine > line && swallowsRows(cells)) {
             items.invalid(
@@ -188,42 +123,56 @@ final class CsvRows {
         } else if (cells.stream().mapToInt(String::length).sum() > LineReader.MAX_LINE_CHARS) {
             items.invalid(line, PinListReader.tooLong("row"));
         } else {
-            findings(line, cells, fields.isEmpty() ? withoutHeadings(cells) : options(cells))
-                    .forEach(items::accept);
+            List<Finding> found = findings(line, cells);
+            if (found.stream().anyMatch(one -> one.reference().path() != null) || !isFiller(cells)) {
+                found.forEach(items::accept);
+                if (found.isEmpty()) {
+                    items.invalid(line, "the row has no CID" + (cidColumn < 0 ? "" : " in column " + (cidColumn + 1)));
+                }
+            }
         }
     }
 
-    private List<Finding> findings(long line, List<String> cells, ListRecord record) {
-        int cidColumn = layout.cidColumn();
-        String cell = cidColumn < cells.size() ? cells.get(cidColumn) : "";
-        ListedReference own = cell.isBlank()
-                ? new ListedReference(cell, null, "the row has no CID in column " + (cidColumn + 1))
-                : ListedReference.of(cell);
+    /** Empty rows, comments, and the headings of a second file that was appended. */
+    private boolean isFiller(List<String> cells) {
+        return cells.stream().allMatch(String::isBlank)
+                || (cells.size() == 1 && TextLines.isComment(cells.get(0)))
+                || (!fields.isEmpty()
+                        && ListField.normalize(cells.toString())
+                                .equals(ListField.normalize(layout.headings().toString())));
+    }
+
+    private List<Finding> findings(long line, List<String> cells) {
+        ListRecord record = options(cells);
         List<Finding> found = new ArrayList<>();
+        ListedReference own = null;
+        if (cidColumn >= 0 && cidColumn < cells.size() && !cells.get(cidColumn).isBlank()) {
+            own = ListedReference.of(cells.get(cidColumn));
+            found.add(new Finding(line, field(cidColumn), own, record, Role.LISTED));
+        }
         for (int column = 0; column < cells.size(); column++) {
-            if (column == cidColumn) {
-                continue;
-            }
-            for (ListedReference other : items.references(field(column), cells.get(column))) {
+            ListField.Heading heading = column < fields.size() ? fields.get(column) : null;
+            Finding other =
+                    column == cidColumn ? null : items.extra(line, field(column), heading, cells.get(column), record);
+            if (other != null && (own == null || !items.repeats(other, own))) {
                 ignored.clear(column);
-                found.add(new Finding(line, field(column), other, record, Role.EXTRA)
-                        .beside(own, column < fields.size() ? fields.get(column) : null, record.describesPin()));
+                found.add(other);
             }
         }
-        boolean hasExtras = found.stream().anyMatch(other -> other.role() == Role.EXTRA);
-        hasRivalColumn |= hasExtras;
-        List<ListedReference> inCell =
-                own.path() == null || cell.contains("/") ? ListedReference.findAll(cell) : List.of();
-        if (inCell.size() > 1 || (own.path() == null && !inCell.isEmpty())) {
-            inCell.forEach(one -> found.add(new Finding(line, field(cidColumn), one, record, Role.EXTRA)));
-        } else if (!cell.isBlank() || !hasExtras) {
-            Role role = hasCidHeading || !hasRivalColumn ? Role.LISTED : Role.GUESSED;
-            found.add(
-                    0,
-                    new Finding(
-                            line, field(cidColumn), own, record, hasExtras && fields.isEmpty() ? Role.EXTRA : role));
+        return fields.isEmpty() && found.size() == 1 ? List.of(withoutHeadings(found.get(0), cells)) : found;
+    }
+
+    /** A single cell beside the only CID is its name. A CID that only its name follows is as certain as a line of text. */
+    private Finding withoutHeadings(Finding only, List<String> cells) {
+        List<String> others = cells.stream()
+                .filter(cell -> !cell.isBlank() && !cell.equals(only.reference().text()))
+                .toList();
+        if (others.size() == 1) {
+            only.record().nameIfAbsent(PinCsv.unescape(others.get(0)));
+        } else if (others.size() > 1) {
+            items.note("rows with several cells beside the CID got no name; add a row of headings such as cid,name");
         }
-        return found;
+        return only.as(cells.size() == 2 && others.equals(cells.subList(1, 2)) ? Role.LISTED : Role.UNLABELLED);
     }
 
     /** A column whose heading is missing or repeated has its number. */
@@ -236,8 +185,8 @@ final class CsvRows {
     }
 
     private ListRecord options(List<String> cells) {
-        ListRecord record = new ListRecord();
-        for (int column = 0; column < cells.size(); column++) {
+        ListRecord record = new ListRecord(false);
+        for (int column = 0; column < cells.size() && !fields.isEmpty(); column++) {
             if (cells.get(column).isEmpty()) {
                 continue;
             }
@@ -252,29 +201,11 @@ final class CsvRows {
         return record;
     }
 
-    /** Only a single other cell, apart from a status, is taken for the name. */
-    private ListRecord withoutHeadings(List<String> cells) {
-        List<String> others = IntStream.range(0, cells.size())
-                .filter(column -> column != layout.cidColumn())
-                .mapToObj(cells::get)
-                .filter(cell -> cells.size() < 3
-                        || !TextLines.REMOTE_STATUS.matcher(cell).matches())
-                .filter(cell -> !cell.isBlank() && !ListedReference.isWhole(ListedReference.findAll(cell), cell))
-                .toList();
-        ListRecord record = new ListRecord();
-        if (others.size() == 1) {
-            record.nameIfAbsent(PinCsv.unescape(others.get(0)));
-        } else if (others.size() > 1) {
-            items.note("rows with several cells beside the CID got no name; add a row of headings such as cid,name");
-        }
-        return record;
-    }
-
     /** Whether a cell with line breaks contains what would be a row of its own. */
     private boolean swallowsRows(List<String> cells) {
         return cells.stream()
                 .flatMap(cell -> cell.lines().skip(1))
                 .map(inner -> CsvLayout.split(inner, layout.separator()))
-                .anyMatch(inner -> CsvLayout.isReference(inner, layout.cidColumn()));
+                .anyMatch(inner -> inner.size() > 1 && CsvLayout.referenceColumn(inner) >= 0);
     }
 }

@@ -15,7 +15,6 @@ package org.pinion.lists;
 
 import java.util.Locale;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 
 /** Finds out whether the JSON documents of a list are only some pages of an export. Not thread-safe. */
@@ -64,16 +63,9 @@ final class ExportPages {
     private boolean hasLastPage;
     private long line;
 
-    /** Whether a key points to the next page. */
-    static boolean isCursor(String key) {
-        return NEXT.contains(ListField.normalize(key));
-    }
-
-    /** Takes a field of the current document that is not inside a row. */
-    void field(String key, @Nullable Object value) {
+    /** Takes a field of the current document that is not inside a row; false if it says nothing about pages. */
+    boolean field(String key, String text) {
         String name = ListField.normalize(key);
-        String text =
-                value instanceof String || value instanceof Number || value instanceof Boolean ? value.toString() : "";
         if (NEXT.contains(name)) {
             page.hasNext |= !text.isEmpty() && !text.equals("0");
             page.isLast |= text.equals("false");
@@ -81,7 +73,10 @@ final class ExportPages {
             page.totalRows = Math.max(page.totalRows, number(text));
         } else if (TOTAL_PAGES.contains(name)) {
             page.totalPages = number(text);
+        } else {
+            return false;
         }
+        return true;
     }
 
     private static long number(String text) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.lists.Finding.Role;
@@ -37,9 +38,10 @@ final class ItemSelector {
     private final Set<String> notes = new LinkedHashSet<>();
     private final Map<String, Long> fields = new LinkedHashMap<>();
     private final Set<String> unmatched;
+    /** The items of an array share their field, whose keys can be long. */
     private List<String> lastField = List.of();
+
     private String lastLabel = "";
-    private long descriptions;
 
     ItemSelector(ListSelection selection, InstantSource clock, Consumer<ListItem> listener) {
         this.selection = selection;
@@ -48,17 +50,26 @@ final class ItemSelector {
         unmatched = new LinkedHashSet<>(selection.fields());
     }
 
-    /** The references in a value. In a field that was chosen by its name, any other value is a bad reference. */
-    List<ListedReference> references(List<String> field, String value) {
-        List<ListedReference> found = ListedReference.findAll(value);
-        return found.isEmpty() && !selection.fields().isEmpty() && !value.isBlank() && isNamed(field)
-                ? List.of(ListedReference.of(value))
-                : found;
+    /**
+     * Looks at a value that is not a row's own CID. In a field that was chosen by its name, any text has to be a reference.
+     *
+     * @param heading the meaning of its column or key; null if that is unknown
+     * @return null if it is no reference, or if it is an option of the pin
+     */
+    @Nullable
+    Finding extra(long line, List<String> field, ListField.@Nullable Heading heading, String text, ListRecord record) {
+        ListedReference reference = null;
+        if (isNamed(field) && !text.isBlank()) {
+            reference = ListedReference.of(text);
+        } else if (heading == null || heading.field() == ListField.CID || heading.field() == ListField.METADATA) {
+            reference = ListedReference.find(text);
+        }
+        return reference == null ? null : new Finding(line, field, reference, record, Role.EXTRA);
     }
 
-    /** Whether a guessed column is not used, as for unpinning. */
-    boolean needsCertainColumn() {
-        return selection.cautious() && selection.fields().isEmpty() && !selection.allFields();
+    /** Whether a finding only repeats its row's own CID, as a gateway URL beside it does. */
+    boolean repeats(Finding other, ListedReference own) {
+        return own.covers(other.reference()) && !isNamed(other.field());
     }
 
     private boolean isNamed(List<String> field) {
@@ -67,10 +78,6 @@ final class ItemSelector {
 
     void accept(Finding found) {
         boolean isChosen = isChosen(found);
-        if (!isChosen && (found.role() == Role.DESCRIPTION || found.role() == Role.REDUNDANT)) {
-            descriptions += found.role() == Role.DESCRIPTION ? 1 : 0;
-            return;
-        }
         IpfsPath path = found.reference().path();
         if (!found.field().equals(lastField)) {
             lastField = found.field();
@@ -94,12 +101,10 @@ final class ItemSelector {
 
     private boolean isChosen(Finding found) {
         Role role = found.role();
-        boolean isItem = role == Role.LISTED || role == Role.GUESSED;
-        boolean isChosen = selection.allFields()
-                ? isItem || role == Role.EXTRA
-                : selection.fields().isEmpty() && (selection.cautious() ? role == Role.LISTED : isItem);
+        boolean isItem = role == Role.LISTED || (role == Role.UNLABELLED && !selection.cautious());
+        boolean isChosen = selection.allFields() || (selection.fields().isEmpty() && isItem);
         for (String choice : selection.fields()) {
-            if (matches(choice, found.field(), isItem)) {
+            if (matches(choice, found.field(), role != Role.EXTRA)) {
                 unmatched.remove(choice);
                 isChosen = true;
             }
@@ -161,9 +166,6 @@ final class ItemSelector {
                         "no CID is in the field " + ContentReferences.quote(choice) + "; the list has CIDs in "
                                 + known);
             }
-        }
-        if (descriptions > 0) {
-            note("CIDs in the names or metadata of pins, which were read only as text: " + descriptions);
         }
         return new ListReport(List.copyOf(notes), Collections.unmodifiableMap(fields));
     }

@@ -18,20 +18,20 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.IOException;
-import java.util.Map;
+import java.io.Reader;
 import org.jspecify.annotations.Nullable;
-import org.pinion.common.text.LineReader;
-import org.pinion.json.PlainJson;
 
 /** Reads JSON lines, and JSON documents of any size in bounded memory. Not thread-safe. */
 final class JsonLists {
-    private static final JsonFactory JSON = JsonFactory.builder()
+    static final JsonFactory JSON = JsonFactory.builder()
             // The keys of "ipfs pin ls" are CIDs, which would fill the table of names.
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(1 << 20)
@@ -46,38 +46,34 @@ final class JsonLists {
         this.items = items;
     }
 
-    /** The value of a text that is exactly one JSON value; otherwise null. */
-    static @Nullable Object parseOrNull(String text) {
+    /** Why a line is neither one JSON value nor objects that were joined; null if it is. */
+    static @Nullable String fault(String text) throws IOException {
         try (JsonParser in = JSON.createParser(text)) {
-            Object value = in.nextToken() == null ? null : PlainJson.readExact(in);
-            return in.nextToken() == null ? value : null;
-        } catch (IOException e) {
-            return null;
-        }
-    }
-
-    /** Reads a line that is one JSON value, or pages that were joined. Nothing of a line with a syntax error is used. */
-    void readLine(long line, String text) throws IOException {
-        try (JsonParser in = JSON.createParser(text)) {
-            in.nextToken();
-            boolean mayBePage = PlainJson.readExact(in) instanceof Map<?, ?> first && first.get("cid") == null;
-            while (in.nextToken() != null) {
-                if (!mayBePage) {
-                    items.invalid(line, "line holds more than one JSON value");
-                    return;
+            for (int count = 0; in.nextToken() != null; count++) {
+                if (count > 0 && !text.startsWith("{")) {
+                    return "line holds more than one JSON value";
                 }
                 in.skipChildren();
             }
+            return null;
         } catch (JsonProcessingException e) {
-            items.invalid(line, "line is not JSON: " + describe(e));
-            return;
+            return "line is not JSON: " + describe(e);
         }
-        read(JSON.createParser(text), line - 1, true);
+    }
+
+    /** Reads a line. Nothing of a line with a syntax error is used. */
+    void readLine(long line, String text) throws IOException {
+        String fault = fault(text);
+        if (fault == null) {
+            read(JSON.createParser(text), line - 1, true);
+        } else {
+            items.invalid(line, fault);
+        }
     }
 
     /** Reads the rest of the list as a sequence of JSON values. A syntax error ends it. */
-    void readDocuments(LineReader text) throws IOException {
-        read(JSON.createParser(text), text.lineCount(), false);
+    void readDocuments(Reader text, long linesBefore) throws IOException {
+        read(JSON.createParser(text), linesBefore, false);
     }
 
     /** Ends the list. */
@@ -94,7 +90,7 @@ final class JsonLists {
             }
         } catch (JsonProcessingException e) {
             if (walk != null) {
-                walk.abandon();
+                walk.release();
             }
             JsonLocation where = e.getLocation() == null ? parser.currentLocation() : e.getLocation();
             items.invalid(

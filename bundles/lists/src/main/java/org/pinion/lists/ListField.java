@@ -92,9 +92,4 @@ enum ListField {
         Heading heading = of(text);
         return heading != null && heading.field() == this;
     }
-
-    /** Whether a CID in this field is something else than content to pin. */
-    boolean holdsIds() {
-        return this == FOREIGN_ID || this == USER_ALLOCATIONS || this == ORIGINS || this == PIN_UPDATE;
-    }
 }

@@ -19,10 +19,12 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.text.TextFile;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
@@ -54,18 +56,12 @@ final class ListRecord {
     private String refusal = "";
     private boolean dropsMetadata;
 
-    /** Creates a record of text or CSV. Those have only strings, so numbers, lists and objects are read from them. */
-    ListRecord() {
-        this(false, false);
-    }
-
-    /** With {@code isWholeLine} it is a line in the JSON of the REST API, whose types are checked strictly. */
-    ListRecord(boolean isJson, boolean isWholeLine) {
+    /** Text and CSV have only strings, from which a record that is not JSON reads its numbers, lists and objects. */
+    ListRecord(boolean isJson) {
         this.isJson = isJson;
-        this.isWholeLine = isWholeLine;
     }
 
-    /** Sets what is known of a JSON object only at its end. */
+    /** Sets what is known of a JSON object only at its end. The types of a whole line in the JSON of the REST API are checked strictly. */
     void setCidKey(String key, boolean wholeLine) {
         cidKey = key;
         isWholeLine = wholeLine;
@@ -82,15 +78,6 @@ final class ListRecord {
         }
     }
 
-    /** Takes the name and the state from an object of an unknown format, whose other keys can mean anything. */
-    void describeAs(ListRecord object) {
-        for (ListField field : List.of(ListField.NAME, ListField.STATUS, ListField.UNPINNED_AT)) {
-            if (!object.text(field).isEmpty()) {
-                values.put(field, object.values.get(field));
-            }
-        }
-    }
-
     /** Sets a field, unless the heading is unknown or a preferred heading has set it. */
     void put(String key, ListField.@Nullable Heading heading, Object value) {
         if (heading != null) {
@@ -104,14 +91,6 @@ final class ListRecord {
     private String text(ListField field) {
         Value given = values.get(field);
         return given != null && given.value instanceof String text ? text.strip() : "";
-    }
-
-    /** Whether this is a pin as a cluster or an IPFS node lists it. */
-    boolean describesPin() {
-        return isWholeLine
-                || values.containsKey(ListField.REPLICATION_MIN)
-                || values.containsKey(ListField.FOREIGN_ID)
-                || text(ListField.TYPE).matches("recursive|direct|indirect.*");
     }
 
     /** Exports write "never" as nothing, as a word or as a zero time. */
@@ -156,7 +135,10 @@ final class ListRecord {
         boolean isOurs = isWholeLine
                 && path.rootText().equals(reference.text())
                 && (type == null || type.value.equals("pin") || type.value.equals(""));
-        return new ListItem.Entry(line, path, options.build(), !mode.isEmpty(), isOurs);
+        PinOptions built = options.build();
+        return TextFile.isMalformed(built.name() + built.metadata())
+                ? new ListItem.Invalid(line, PinListReader.NOT_DECODED)
+                : new ListItem.Entry(line, path, built, !mode.isEmpty(), isOurs);
     }
 
     private void read(ListField field, Value given, Instant now) {
@@ -202,10 +184,10 @@ final class ListRecord {
 
     private void metadata(Value given) {
         // In lists of tokens, the metadata is content of its own.
-        if (given.value instanceof String text && ListedReference.isWhole(ListedReference.findAll(text), text)) {
+        if (given.value instanceof String text && ListedReference.find(text) != null) {
             return;
         }
-        Object value = !isJson && given.value instanceof String cell ? JsonLists.parseOrNull(cell) : given.value;
+        Object value = !isJson && given.value instanceof String cell ? JsonOption.parseOrNull(cell) : given.value;
         if (!(value instanceof Map<?, ?> object)) {
             throw new IllegalArgumentException(
                     isJson ? "must be an object" : "must be a JSON object such as {\"key\":\"value\"}");
@@ -223,7 +205,7 @@ final class ListRecord {
         object.forEach((key, item) -> {
             if (!isStrict && (item instanceof Map || item instanceof List)) {
                 dropsMetadata = true;
-            } else {
+            } else if (item != null) {
                 metadata.put(key.toString(), isStrict ? string(item) : scalar(item));
             }
         });
@@ -247,8 +229,8 @@ final class ListRecord {
     }
 
     private int integer(Object value) {
-        if (value instanceof Integer number) {
-            return number;
+        if (value instanceof Long number && number == number.intValue()) {
+            return number.intValue();
         }
         // Spreadsheets format whole numbers with decimals, and word processors use a minus sign.
         if (!isJson && string(value).strip().matches("[-+\u2212]?[0-9]{1,9}([.,]0{1,2})?")) {
@@ -273,6 +255,7 @@ final class ListRecord {
         }
         // Go writes a peer ID that it could not decode as an empty string.
         return all.stream()
+                .filter(Objects::nonNull)
                 .map(ListRecord::string)
                 .filter(text -> !text.isEmpty())
                 .map(parse)

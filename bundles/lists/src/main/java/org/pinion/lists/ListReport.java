@@ -19,7 +19,7 @@ import java.util.Map;
 /**
  * What is known of a list after its last item.
  *
- * @param notes a few notes for the user about what was guessed or ignored
+ * @param notes a few notes for the user about what was ignored
  * @param fields the number of CIDs in each of the first fields that have any, under the names of {@link ListSelection#fields}
  */
 public record ListReport(List<String> notes, Map<String, Long> fields) {}

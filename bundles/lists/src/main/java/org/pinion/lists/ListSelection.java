@@ -19,10 +19,10 @@ import java.util.List;
  * Which CIDs of a list are wanted.
  *
  * @param fields the chosen fields: column headings, column numbers if there are no headings, or JSON keys from the top joined by
- *     dots, of which {@code *} stands for any one; empty to let the reader choose
+ *     dots, of which {@code *} stands for any one; empty for those that the format or a heading names
  * @param allFields whether every field is chosen
  * @param partial whether a list is accepted although it says that it is a part of an export
- * @param cautious whether CIDs that only a guess would select are left out, as an unpin requires
+ * @param cautious whether the CIDs of maps and of tables without headings are left out until they are chosen, as an unpin requires
  */
 public record ListSelection(List<String> fields, boolean allFields, boolean partial, boolean cautious) {
     /** Copies the fields. */

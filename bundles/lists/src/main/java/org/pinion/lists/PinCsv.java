@@ -13,20 +13,16 @@
  */
 package org.pinion.lists;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.QuoteStrategies;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pinion.json.PlainJson;
 import org.pinion.json.Rfc3339;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
@@ -38,8 +34,6 @@ import org.pinion.spi.PinOptions;
 public final class PinCsv {
     /** Apostrophes that are there already count too, so that removing one restores every value. */
     private static final Pattern FORMULA = Pattern.compile("'*+(?:[\\t\\r\\n]|[\\h\\v]*+[-=+@])");
-
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final StringWriter text = new StringWriter();
     private final CsvWriter csv = CsvWriter.builder()
@@ -78,7 +72,7 @@ public final class PinCsv {
                 Integer.toString(options.replicationMin()),
                 Integer.toString(options.replicationMax()),
                 joined(pin.allocations()),
-                json(options.metadata()),
+                options.metadata().isEmpty() ? "" : PlainJson.text(options.metadata(), ""),
                 options.mode().text(),
                 joined(options.origins())));
     }
@@ -105,22 +99,5 @@ public final class PinCsv {
 
     private static String joined(List<?> items) {
         return items.stream().map(Object::toString).collect(Collectors.joining(" "));
-    }
-
-    private static String json(Map<String, String> metadata) {
-        if (metadata.isEmpty()) {
-            return "";
-        }
-        StringWriter text = new StringWriter();
-        try (JsonGenerator out = JSON.createGenerator(text)) {
-            out.writeStartObject();
-            for (Map.Entry<String, String> pair : metadata.entrySet()) {
-                out.writeStringField(pair.getKey(), pair.getValue());
-            }
-            out.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
     }
 }

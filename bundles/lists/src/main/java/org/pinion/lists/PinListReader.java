@@ -13,8 +13,10 @@
  */
 package org.pinion.lists;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
 import java.nio.charset.Charset;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -23,30 +25,36 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.text.LineReader;
-import org.pinion.common.text.TextDecoder;
+import org.pinion.common.text.TextFile;
 import org.pinion.ipld.dag.path.ContentReferences;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.http.internal.PinParameters;
 
 /**
- * Reads a list of CIDs in bounded memory, and detects its encoding and format from its first lines: plain text with CIDs, paths
- * or URLs, the output of IPFS commands, CSV, JSON lines or a JSON document. A bad line is an item too, and reading continues
- * after it wherever the format allows. Not thread-safe.
+ * Reads a list of CIDs in bounded memory, and tells its format from its first lines: plain text with CIDs, paths or URLs, the output
+ * of IPFS commands, CSV, JSON lines or a JSON document. A bad line is an item too, and reading continues after it wherever the format
+ * allows. Not thread-safe.
  */
 public final class PinListReader {
     static final String REST_NOT_READ = "; the rest of the list was not read";
-
+    static final String NOT_DECODED =
+            "the line is not UTF-8, or not in the encoding that was named; save the list as UTF-8, or name its"
+                    + " encoding, as in --charset windows-1252";
     private static final int MAX_PREAMBLE_LINES = 100;
     private static final Pattern JSON_ARRAY = Pattern.compile("\\[\\s*(?:[\\[{\"\\]].*)?", Pattern.DOTALL);
 
-    private final LineReader text;
+    private final BufferedReader text;
+    private final LineReader ahead;
     private final ItemSelector items;
     private final JsonLists json;
+    private int aheadChars;
 
-    private PinListReader(LineReader text, ItemSelector items) {
-        this.text = text;
+    private PinListReader(Reader source, ItemSelector items) throws IOException {
+        text = new BufferedReader(source);
+        text.mark(2 * (LineReader.MAX_LINE_CHARS + LineReader.BUFFER_CHARS));
+        ahead = new LineReader(text, LineReader.MAX_LINE_CHARS);
         this.items = items;
-        this.json = new JsonLists(items);
+        json = new JsonLists(items);
     }
 
     /**
@@ -54,31 +62,18 @@ public final class PinListReader {
      * reading and is thrown here.
      *
      * @param in stays the caller's to close
-     * @param charset the encoding of a list without a byte-order mark; null to detect it
+     * @param charset the encoding of a list without a byte-order mark
      * @param clock for the field {@code expire_in}
      * @throws IOException if the stream fails
      * @throws ClusterException {@code BAD_REQUEST}, before the first item, if the list is a binary file
      */
     public static ListReport read(
-            InputStream in,
-            @Nullable Charset charset,
-            ListSelection selection,
-            InstantSource clock,
-            Consumer<ListItem> listener)
+            InputStream in, Charset charset, ListSelection selection, InstantSource clock, Consumer<ListItem> listener)
             throws IOException {
-        TextDecoder decoder = new TextDecoder(in, charset);
-        String binary = decoder.binaryFormat();
-        if (binary != null) {
-            throw PinParameters.bad("the list is " + binary);
-        }
         PinListReader reader =
-                new PinListReader(LineReader.withLookAhead(decoder), new ItemSelector(selection, clock, listener));
+                new PinListReader(TextFile.reader(in, charset), new ItemSelector(selection, clock, listener));
         reader.detectAndRead();
         reader.json.finish();
-        if (decoder.hasFallenBack()) {
-            reader.items.note(
-                    "the list is not UTF-8 and was read as Windows-1252; if names look wrong, give its charset");
-        }
         return reader.items.finish();
     }
 
@@ -88,35 +83,51 @@ public final class PinListReader {
 
     private void detectAndRead() throws IOException {
         List<LineReader.Line> preamble = new ArrayList<>();
-        for (LineReader.Line line = lookAhead(); line != null; line = lookAhead()) {
+        LineReader.Line line = lookAhead();
+        String declared = line == null ? "" : CsvLayout.declaredBy(line.text());
+        String separators = declared.isEmpty() ? CsvLayout.SEPARATORS : declared;
+        long skipped = 0;
+        if (line != null && !declared.isEmpty()) {
+            skipped = line.number();
+            line = lookAhead();
+        }
+        for (; line != null && preamble.size() < MAX_PREAMBLE_LINES; line = lookAhead()) {
             String stripped = LineReader.strip(line.text());
+            if (line.isBinary() && !hasReference(stripped, separators)) {
+                throw PinParameters.bad(
+                        "the list is a binary file, or UTF-16 without a byte-order mark; save the sheet as CSV,"
+                                + " unpack the archive, or name the encoding, as in --charset UTF-16LE");
+            }
             if (stripped.startsWith("{") || JSON_ARRAY.matcher(stripped).matches()) {
                 readJson(line, stripped, preamble.stream().allMatch(before -> TextLines.isComment(before.text())));
                 return;
             }
-            if (line.isTooLong()) {
+            if (line.isTooLong() || hasReference(stripped, separators)) {
                 break;
-            }
-            if (TextLines.beginsWithReference(stripped)
-                    || TextLines.isCommandOutput(stripped)
-                    || CsvLayout.hasReference(preamble, line.text())) {
-                readTableOrLines(preamble, line.text());
-                return;
             }
             preamble.add(line);
-            if (preamble.size() == MAX_PREAMBLE_LINES) {
-                break;
-            }
         }
-        readTableOrLines(preamble, "");
+        readTableOrLines(CsvLayout.of(preamble, line == null ? "" : line.text(), separators), preamble, skipped);
+    }
+
+    private static boolean hasReference(String stripped, String separators) {
+        return !stripped.isEmpty()
+                && !TextLines.isComment(stripped)
+                && (TextLines.read(0, stripped, "").stream()
+                                .anyMatch(found -> found.reference().path() != null)
+                        || CsvLayout.isRow(stripped, separators));
     }
 
     /** The next line that is not blank; null at the end of the list or of the look-ahead. */
     private LineReader.@Nullable Line lookAhead() throws IOException {
-        while (text.lookAheadChars() < 2 * LineReader.MAX_LINE_CHARS) {
-            LineReader.Line line = text.nextLine();
-            if (line == null
-                    || line.isTooLong()
+        while (aheadChars < LineReader.MAX_LINE_CHARS) {
+            LineReader.Line line = ahead.nextLine();
+            if (line == null) {
+                return null;
+            }
+            aheadChars += line.text().length() + "\r\n".length();
+            if (line.isTooLong()
+                    || line.isBinary()
                     || !LineReader.strip(line.text()).isEmpty()) {
                 return line;
             }
@@ -124,19 +135,26 @@ public final class PinListReader {
         return null;
     }
 
+    /** Ends the look-ahead, and continues after some of its lines. */
+    private void rewind(long skippedLines) throws IOException {
+        text.reset();
+        for (long i = 0; i < skippedLines; i++) {
+            text.readLine();
+        }
+    }
+
     private void readJson(LineReader.Line first, String stripped, boolean beginsList) throws IOException {
         if (beginsList && (first.isTooLong() || continuesOnNextLine(stripped))) {
-            text.rewind(first.number() - 1);
-            json.readDocuments(text);
+            rewind(first.number() - 1);
+            json.readDocuments(text, first.number() - 1);
         } else {
-            text.rewind(0);
-            readLines(null);
+            readLines(0, null);
         }
     }
 
     /** Distinguishes an indented document from JSON lines of which the first is damaged. */
     private boolean continuesOnNextLine(String first) throws IOException {
-        if (JsonLists.parseOrNull(first) != null) {
+        if (JsonLists.fault(first) == null) {
             return false;
         }
         if (first.startsWith("[") || first.endsWith("[")) {
@@ -145,48 +163,39 @@ public final class PinListReader {
         LineReader.Line second = lookAhead();
         return second != null
                 && "{,:".indexOf(first.charAt(first.length() - 1)) >= 0
-                && JsonLists.parseOrNull(second.text()) == null;
+                && JsonLists.fault(second.text()) != null;
     }
 
-    private void readTableOrLines(List<LineReader.Line> preamble, String firstRow) throws IOException {
-        CsvLayout layout = CsvLayout.of(preamble, firstRow);
-        long headingLine = layout == null ? 0 : layout.headingLine();
-        long lastSkipped = headingLine;
-        for (LineReader.Line line : preamble) {
-            if (line.number() <= headingLine
-                    && ContentReferences.resemblesCid(line.text())
-                    && !TextLines.isComment(line.text())) {
-                for (ListedReference reference : ListedReference.findAll(line.text())) {
-                    items.accept(new Finding(
-                            line.number(), List.of("title"), reference, new ListRecord(), Finding.Role.EXTRA));
-                }
-                if (line.number() < headingLine) {
-                    items.note("the lines above the headings in line " + headingLine + " are no rows of the table");
-                }
-            } else if (CsvLayout.isDeclaration(line.text()) && line.equals(preamble.get(0))) {
-                lastSkipped = Math.max(lastSkipped, line.number());
-            }
+    private void readTableOrLines(@Nullable CsvLayout layout, List<LineReader.Line> preamble, long declarationLine)
+            throws IOException {
+        long skipped = Math.max(declarationLine, layout == null ? 0 : layout.headingLine());
+        if (preamble.stream()
+                .anyMatch(line -> line.number() < skipped && ContentReferences.resemblesCid(line.text()))) {
+            items.note("the lines above the headings in line " + skipped + " are no rows of the table");
         }
-        text.rewind(lastSkipped);
         if (layout == null || layout.headings().size() == 1) {
-            readLines(layout == null ? null : layout.headings().get(0));
+            readLines(skipped, layout == null ? null : layout.headings().get(0));
         } else {
-            new CsvRows(layout, items).read(text);
+            rewind(skipped);
+            new CsvRows(layout, items).read(text, skipped);
         }
     }
 
     /** Reads each line on its own. Below a heading, a quoted CID is a CSV cell and not a JSON string. */
-    private void readLines(@Nullable String heading) throws IOException {
-        for (LineReader.Line line = text.nextLine(); line != null; line = text.nextLine()) {
+    private void readLines(long skipped, @Nullable String heading) throws IOException {
+        rewind(skipped);
+        LineReader lines = new LineReader(text, LineReader.MAX_LINE_CHARS);
+        for (LineReader.Line line = lines.nextLine(); line != null; line = lines.nextLine()) {
+            long number = skipped + line.number();
             String stripped = LineReader.strip(line.text());
             if (line.isTooLong()) {
-                items.invalid(line.number(), tooLong("line"));
+                items.invalid(number, tooLong("line"));
             } else if (stripped.startsWith("{")
                     || stripped.startsWith("[")
                     || (heading == null && stripped.startsWith("\""))) {
-                json.readLine(line.number(), stripped);
+                json.readLine(number, stripped);
             } else if (!stripped.isEmpty() && !stripped.equals("\"\"") && !TextLines.isComment(stripped)) {
-                TextLines.read(line.number(), stripped, heading == null ? "1" : heading)
+                TextLines.read(number, stripped, heading == null ? "1" : heading)
                         .forEach(items::accept);
             }
         }

@@ -15,6 +15,7 @@ package org.pinion.lists;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -25,9 +26,6 @@ import org.pinion.lists.Finding.Role;
 
 /** Reads a line of plain text: a reference to content with an optional name, or a line that an IPFS command has printed. Pure. */
 final class TextLines {
-    /** The statuses of the Pinning Service API. */
-    static final Pattern REMOTE_STATUS = Pattern.compile("(?i:queued|pinning|pinned|failed)");
-
     private static final String BLANKS = "[\\h]+";
     /** What follows the CID in {@code ipfs pin ls}. */
     private static final Pattern KUBO =
@@ -38,14 +36,17 @@ final class TextLines {
             Pattern.DOTALL);
 
     /** What follows the CID in {@code ipfs pin remote ls}. A copy from a terminal has blanks for the tabs. */
-    private static final Pattern REMOTE = Pattern.compile(REMOTE_STATUS.pattern() + "(?:(?:\\t|\\h{2,}+)([^\\t]*))?");
+    private static final Pattern REMOTE =
+            Pattern.compile("(?i:queued|pinning|pinned|failed)(?:(?:\\t|\\h{2,}+)([^\\t]*))?");
     /** A line of {@code ipfs add}, which first erases its progress bar. */
     private static final Pattern ADDED = Pattern.compile("(?:\\e\\[2K)?added\\h++(\\H++)\\h*+(.*)", Pattern.DOTALL);
 
     private static final Pattern PROGRESS_BAR =
             Pattern.compile("(?:[0-9.]++ \\w{0,2}B / [-=>\\[\\]?%0-9.\\hKMGTiBhms]*+)?(?:\\e\\[2K)?");
     /** An entry of a map from names to CIDs. */
-    private static final Pattern NAMED = Pattern.compile("(.{1,1024}?)(?::\\h|[-=]>|=)\\h*+(\\H++)");
+    private static final Pattern NAMED = Pattern.compile("(.{1,1024}?):\\h++(\\H++)");
+
+    private static final Pattern BETWEEN_WORDS = Pattern.compile("[\\h,;]+");
 
     private TextLines() {}
 
@@ -55,8 +56,9 @@ final class TextLines {
         if (added.matches()) {
             return ContentReferences.isReference(added.group(1));
         }
-        return readPinLs(LineReader.strip(text.substring(LineReader.endOfWord(text))), new ListRecord())
-                && beginsWithReference(text);
+        int end = LineReader.endOfWord(text, 0);
+        return readPinLs(LineReader.strip(text.substring(end)), new ListRecord(false))
+                && ContentReferences.isReference(text.substring(0, end));
     }
 
     /** Whether a line is a comment, or the fence of a code block that was copied with the list. */
@@ -64,65 +66,43 @@ final class TextLines {
         return line.startsWith("#") || line.startsWith("//") || line.startsWith("```");
     }
 
-    /** Whether a stripped line begins with a reference to content. */
-    static boolean beginsWithReference(String text) {
-        return ContentReferences.isReference(text.substring(0, LineReader.endOfWord(text)));
-    }
-
     /** Reads a stripped line that is not empty. Its first reference is in the given field, and further ones in the fields 2, 3 and so on. */
     static List<Finding> read(long line, String text, String field) {
-        int end = LineReader.endOfWord(text);
-        boolean endsWithSeparator = text.charAt(end - 1) == ',' || text.charAt(end - 1) == ';';
+        ListRecord record = new ListRecord(false);
         Matcher added = ADDED.matcher(text);
-        boolean isAdded = added.matches();
-        ListedReference first =
-                ListedReference.of(isAdded ? added.group(1) : text.substring(0, endsWithSeparator ? end - 1 : end));
-        String rest = isAdded ? added.group(2) : LineReader.strip(text.substring(end));
-        Finding own = new Finding(line, List.of(field), first, new ListRecord(), Role.LISTED);
-        if (first.path() == null) {
-            return withoutLeadingReference(own, text);
-        }
-        if (isAdded) {
+        if (added.matches()) {
             // Content from standard input is named by its CID.
-            own.record().nameIfAbsent(rest.equals(first.text()) ? "" : rest);
-            return List.of(own);
+            record.nameIfAbsent(added.group(2).equals(added.group(1)) ? "" : added.group(2));
+            return List.of(new Finding(line, List.of(field), ListedReference.of(added.group(1)), record, Role.LISTED));
         }
-        boolean isBare = rest.isEmpty() || rest.startsWith("# ");
-        if (isBare ? first.text().indexOf('/') < 0 : readPinLs(rest, own.record())) {
-            return List.of(own);
+        int end = LineReader.endOfWord(text, 0);
+        boolean endsWithSeparator = text.charAt(end - 1) == ',' || text.charAt(end - 1) == ';';
+        ListedReference first = ListedReference.of(text.substring(0, endsWithSeparator ? end - 1 : end));
+        String rest = LineReader.strip(text.substring(end));
+        List<Finding> own = List.of(new Finding(line, List.of(field), first, record, Role.LISTED));
+        if (first.path() != null && (rest.isEmpty() || rest.startsWith("# ") || readPinLs(rest, record))) {
+            return own;
         }
-        List<ListedReference> all = ListedReference.findAll(isBare ? first.text() : text);
+        List<ListedReference> all = BETWEEN_WORDS
+                .splitAsStream(text)
+                .map(ListedReference::find)
+                .filter(Objects::nonNull)
+                .toList();
         if (all.size() > 1 && !all.stream().allMatch(first::covers)) {
-            return extras(own, all);
-        }
-        own.record().nameIfAbsent(isBare ? "" : rest);
-        return List.of(own);
-    }
-
-    private static List<Finding> withoutLeadingReference(Finding bad, String text) {
-        List<ListedReference> all = ListedReference.findAll(text);
-        if (all.isEmpty()) {
-            return PROGRESS_BAR.matcher(text).matches() ? List.of() : List.of(bad);
+            // Nothing says which of them is meant.
+            return IntStream.range(0, all.size())
+                    .mapToObj(i -> new Finding(
+                            line, List.of(i == 0 ? field : Integer.toString(i + 1)), all.get(i), record, Role.EXTRA))
+                    .toList();
         }
         Matcher named = NAMED.matcher(text);
-        if (all.size() == 1 && named.matches() && ContentReferences.isReference(named.group(2))) {
-            bad.record().nameIfAbsent(LineReader.strip(named.group(1)));
-            return List.of(new Finding(
-                    bad.line(), bad.field(), ListedReference.of(named.group(2)), bad.record(), Role.GUESSED));
+        if (first.path() == null && named.matches()) {
+            record.nameIfAbsent(LineReader.strip(named.group(1)));
+            return List.of(
+                    new Finding(line, List.of(field), ListedReference.of(named.group(2)), record, Role.UNLABELLED));
         }
-        return extras(bad, all);
-    }
-
-    /** Nothing says which of the references is meant. */
-    private static List<Finding> extras(Finding first, List<ListedReference> all) {
-        return IntStream.range(0, all.size())
-                .mapToObj(i -> new Finding(
-                        first.line(),
-                        i == 0 ? first.field() : List.of(Integer.toString(i + 1)),
-                        all.get(i),
-                        first.record(),
-                        Role.EXTRA))
-                .toList();
+        record.nameIfAbsent(rest);
+        return PROGRESS_BAR.matcher(text).matches() ? List.of() : own;
     }
 
     /** Reads what follows the CID in a listing of pins; false if it is something else. */

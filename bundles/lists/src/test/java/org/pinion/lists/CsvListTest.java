@@ -34,7 +34,7 @@ import org.pinion.spi.PinOptions;
 
 class CsvListTest {
     @ParameterizedTest
-    @ValueSource(strings = {",", ";", "\t", "|", ":", " ; ", ", "})
+    @ValueSource(strings = {",", ";", "\t", "|", " ; ", ", "})
     void anySeparatorIsFoundBelowATitle(String separator) throws IOException {
         String table = "Export of 3 May\n\nName#IPFS Hash#Size\nphotos#$A#1 MB\n##\n\"a;,\"\"b\"\"\"#$B#2 kB\n";
         assertThat(read(table.replace("#", separator))).containsExactly("4 $A photos", "6 $B a;,\"b\"");
@@ -47,8 +47,11 @@ class CsvListTest {
     }
 
     @Test
-    void theColumnOfCidsIsFoundByItsValuesToo() throws IOException {
-        assertThat(read("CIDs\nHash,Inhalt,Name\n0123abcd,ipfs://$A,a")).containsExactly("3 $A a");
+    void onlyAHeadingSaysWhichColumnHasTheCids() throws IOException {
+        assertThat(read("CIDs\nHash,Inhalt,Name\n0123abcd,ipfs://$A,a"))
+                .hasSize(2)
+                .endsWith("3 ? $A Inhalt");
+        assertThat(read("CIDs\nInhalt,Name\nipfs://$A,a")).containsExactly("3 ? $A Inhalt");
         assertThat(read("URL,CID\nipfs://$B,$A")).containsExactly("2 $A", "2 ? $B URL");
         assertThat(read("CID\n\"$A\"\n$B")).containsExactly("2 $A", "3 $B");
     }
@@ -89,7 +92,11 @@ class CsvListTest {
     void ignoredColumnsAreNoted() throws IOException {
         byte[] list = TestLists.expand("cid,Bezeichnung\n$A,a").getBytes(StandardCharsets.UTF_8);
         assertThat(PinListReader.read(
-                                new ByteArrayInputStream(list), null, TestLists.DEFAULT, TestLists.CLOCK, item -> {})
+                                new ByteArrayInputStream(list),
+                                StandardCharsets.UTF_8,
+                                TestLists.DEFAULT,
+                                TestLists.CLOCK,
+                                item -> {})
                         .notes())
                 .containsExactly("ignored columns: \"Bezeichnung\"");
     }
@@ -145,14 +152,19 @@ class CsvListTest {
     @ValueSource(
             strings = {"Brown hare,,2,draft", "Brown hare,n/a,2,draft", "text,hash,copies,", "Brown hare,$Cx,2,pinned"})
     void aRowWithoutACidIsNotTakenForTheHeadings(String second) throws IOException {
-        List<String> items = read("Animals,,,\nname,image_cid,replication,status\n" + second + "\nRed fox,$A,2,pinned");
+        String list = "Animals,,,\nname,image_cid,replication,status\n" + second + "\nRed fox,$A,2,pinned";
+        List<String> items =
+                TestLists.items(TestLists.expand(list).getBytes(StandardCharsets.UTF_8), TestLists.fields("image_cid"))
+                        .stream()
+                        .map(TestLists::describe)
+                        .toList();
 
         assertThat(items).hasSize(2).endsWith("4 $A Red fox").first().asString().startsWith("3 ! ");
     }
 
     @Test
     void aListWithoutHeadingsDoesNotGetThemFromItsFirstRow() throws IOException {
-        assertThat(read("hare,\nfox,$A")).containsExactly("1 ! the row has no CID in column 2", "2 $A fox");
+        assertThat(read("hare,\nfox,$A")).containsExactly("1 ! the row has no CID", "2 $A fox");
     }
 
     @Test

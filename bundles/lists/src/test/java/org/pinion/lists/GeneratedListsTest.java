@@ -122,9 +122,9 @@ class GeneratedListsTest {
                     cid() + "\n"
                             + rows(
                                     "\n",
-                                    () -> any("", "- ", "logo: ")
-                                            + reference()
-                                            + maybe(() -> any(" ", ", ", "\t") + incidental(this::cell)));
+                                    () -> random.nextInt(4) == 0
+                                            ? "logo: " + reference()
+                                            : reference() + maybe(() -> any(" ", ", ", "\t") + incidental(this::cell)));
                 case PIN_LS ->
                     rows(
                             "\n",
@@ -136,8 +136,8 @@ class GeneratedListsTest {
                                             " | a | PIN | Repl. Factor: 1--1 | Allocations: [" + TestLists.B + "]"));
                 case ADD_OUTPUT -> rows("\n", () -> "added " + cid() + any("", " a.txt", " b, c; d/e.txt"));
                 case CSV ->
-                    (maybe(() -> "Files of " + incidental(this::cid) + "\n")
-                                    + any("cid#cid", "IPFS Hash#url", "image#name", "image#video") + "#notes\n"
+                    (maybe(() -> "Files of 3 May\n")
+                                    + any("cid#cid", "IPFS Hash#url", "image#size", "image#video") + "#notes\n"
                                     + table())
                             .replace("#", any(",", ";", "\t"));
                 case CSV_WITHOUT_HEADINGS -> table().replace("#", any(",", ";", "\t"));
@@ -152,7 +152,9 @@ class GeneratedListsTest {
                 case MAP_BY_NAME ->
                     "{\n" + rows(",\n", () -> quoted("file " + written.size()) + ":" + incidental(this::record)) + "}";
                 case MAP_BY_CID ->
-                    "{\"Keys\":{" + rows(",", () -> quoted(cid()) + ":" + incidental(() -> tree(1))) + "}}";
+                    "{\"Keys\":{"
+                            + rows(",", () -> quoted(cid()) + ":" + object("\"more\":" + incidental(() -> tree(1))))
+                            + "}}";
                 case NESTED_JSON -> "{\n" + rows(",\n", () -> member(3)) + "\n}";
             };
         }
@@ -185,12 +187,9 @@ class GeneratedListsTest {
         }
 
         private String cell() {
-            return switch (random.nextInt(5)) {
-                case 0 -> any("photos", "https://example.org/a.png", "0123456789abcdef".repeat(4));
-                case 1 -> "see (" + reference() + ")";
-                case 2 -> reference() + " " + reference();
-                default -> reference();
-            };
+            return random.nextInt(4) == 0
+                    ? any("photos", "https://example.org/a.png", "0123456789abcdef".repeat(4))
+                    : reference();
         }
 
         private String reference() {

@@ -37,7 +37,7 @@ class ListSelectionTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "token,image,metadata\n1,$A,$B",
+                "token,uri,metadata\n1,$A,$B",
                 "[{'id':1,'uri':'ipfs://$A','metadata':'ipfs://$B'}]",
                 "[{'metadata':'$B','cid':'$A'}]"
             })
@@ -54,9 +54,8 @@ class ListSelectionTest {
 
     @Test
     void aBadValueInAMapOrAChosenColumnFails() throws IOException {
-        assertThat(read("{'a':'\uff42afkqaaa'}", DEFAULT)).containsExactly("? $C a");
         assertThat(read("cid,image\n$A,oops", fields("image")).get(1)).startsWith("! not a CID");
-        assertThat(read("{'a':'$A','b':'$Bx','c':'text'}", DEFAULT))
+        assertThat(read("{'a':'$A','b':'$Bx'}", DEFAULT))
                 .hasSize(2)
                 .last()
                 .asString()
@@ -69,13 +68,10 @@ class ListSelectionTest {
                 "added $A logo.png\nadded $B a, 2.pdf",
                 " 5 B / ? [----=---]\r\u001b[2K\radded $A logo.png\nadded $B a, 2.pdf\n 9 B / 9 B [====] 100.00%",
                 "$A\tpinned\tlogo.png\n$B\tqueued\ta, 2.pdf",
-                "$A;pinned;logo.png\n$B;queued;a, 2.pdf",
-                "logo.png: $A\na, 2.pdf -> ipfs://$B",
-                "{'logo.png':'$A','a, 2.pdf':'$B'}",
-                "{'files':{'logo.png':{'cid':'$A'},'a, 2.pdf':{'/':'$B'}}}",
-                "{'shop':{'tokens':[{'image':'$A','name':'logo.png'},{'name':'a, 2.pdf','hash':'$B'}]}}"
+                "logo.png: $A\na, 2.pdf: ipfs://$B",
+                "{'logo.png':'$A','a, 2.pdf':'$B'}"
             })
-    void commandOutputMapsAndNestedJsonGiveNames(String list) throws IOException {
+    void commandOutputAndMapsGiveNames(String list) throws IOException {
         assertThat(read(list, DEFAULT)).containsExactly("$A logo.png", "$B a, 2.pdf");
     }
 
@@ -83,7 +79,9 @@ class ListSelectionTest {
     @ValueSource(
             strings = {"{'keep':['$A'],'old':['$B']}", "{'keep':[{'cid':'$A'}],'old':[{'cid':'$B'}]}", "keep,old\n$A,$B"
             })
-    void anUnpinDoesNotGuess(String list) throws IOException {
+    void unknownColumnsAndKeysAreLeftOutUntilTheyAreChosen(String list) throws IOException {
+        assertThat(read(list, DEFAULT)).isEqualTo(read(list, UNPIN));
+        assertThat(read(list, ALL)).containsExactly("$A", "$B");
         assertThat(read(list, UNPIN)).hasSize(2).allMatch(item -> item.startsWith("? "));
         assertThat(read(list, fields("old"))).containsExactly("not_chosen", "$B");
     }
@@ -99,10 +97,35 @@ class ListSelectionTest {
     }
 
     @Test
-    void aSecondArrayIsPinnedButNotUnpinned() throws IOException {
-        String list = "{'pins':['$A'],'archive':['$B']}";
-        assertThat(read(list, DEFAULT)).containsExactly("$A", "$B");
-        assertThat(read(list, UNPIN)).containsExactly("$A", "? $B archive");
+    void aSecondArrayIsLeftOut() throws IOException {
+        assertThat(read("{'pins':['$A'],'archive':['$B']}", DEFAULT)).containsExactly("$A", "? $B archive");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'logo':'$A'}", "logo: $A", "logo,$A", "$A,", "[{'hash':'0123','url':'$A'}]"})
+    void aCidThatNothingLabelsIsPinnedButNotUnpinned(String list) throws IOException {
+        assertThat(read(list, DEFAULT)).singleElement().asString().startsWith("$A");
+        assertThat(read(list, UNPIN)).singleElement().asString().startsWith("? $A");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'id':1,'image':'$A'}",
+                "[{'image':'$A'}]",
+                "{'root':'$A','files':['$B']}",
+                "{'files':['$B'],'root':'$A'}",
+                "name,image\nfox,$A"
+            })
+    void aRecordWithoutACertainCidIsLeftOut(String list) throws IOException {
+        assertThat(read(list, DEFAULT)).isNotEmpty().allMatch(item -> item.startsWith("? "));
+    }
+
+    @Test
+    void aMapCanBeLongerThanALine() throws IOException {
+        assertThat(read("{" + "'a':'$A',".repeat(3000) + "'b':'$B'}", DEFAULT))
+                .hasSize(3001)
+                .containsOnly("$A a", "$B b");
     }
 
     @ParameterizedTest

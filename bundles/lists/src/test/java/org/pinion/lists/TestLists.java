@@ -43,7 +43,7 @@ final class TestLists {
 
     static List<ListItem> items(byte[] list, ListSelection selection) throws IOException {
         List<ListItem> items = new ArrayList<>();
-        PinListReader.read(new ByteArrayInputStream(list), null, selection, CLOCK, items::add);
+        PinListReader.read(new ByteArrayInputStream(list), StandardCharsets.UTF_8, selection, CLOCK, items::add);
         return items;
     }
 

@@ -99,17 +99,8 @@ class TextListTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "UTF-8,false",
-        "UTF-8,true",
-        "UTF-16LE,false",
-        "UTF-16LE,true",
-        "UTF-16BE,false",
-        "UTF-16BE,true",
-        "UTF-32LE,true",
-        "windows-1252,false"
-    })
-    void theEncodingIsDetectedEvenByteByByte(String charset, boolean hasMark) throws IOException {
+    @CsvSource({"UTF-8,false", "UTF-8,true", "UTF-16LE,true", "UTF-16BE,true"})
+    void theMarkSelectsTheEncodingEvenByteByByte(String charset, boolean hasMark) throws IOException {
         byte[] list = TestLists.expand((hasMark ? "\ufeff" : "") + "name;cid\r\nM\u00e4rz \u20ac;$A\r\n\u00e9;$B")
                 .getBytes(Charset.forName(charset));
         InputStream trickle = new ByteArrayInputStream(list) {
@@ -120,11 +111,42 @@ class TextListTest {
         };
         List<String> items = new ArrayList<>();
         List<String> notes = PinListReader.read(
-                        trickle, null, TestLists.DEFAULT, TestLists.CLOCK, item -> items.add(TestLists.describe(item)))
+                        trickle,
+                        StandardCharsets.UTF_8,
+                        TestLists.DEFAULT,
+                        TestLists.CLOCK,
+                        item -> items.add(TestLists.describe(item)))
                 .notes();
 
         assertThat(items).containsExactly("2 $A M\u00e4rz \u20ac", "3 $B \u00e9");
-        assertThat(notes).hasSize(charset.startsWith("windows") ? 1 : 0);
+        assertThat(notes).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$A M\u00e4rz\n$B b",
+                "$A/M\u00e4rz\n$B b",
+                "Gr\u00f6\u00dfe;cid;name\n1;$A;M\u00e4rz\n\u00e4;$B;b",
+                "[{\"cid\":\"$A\",\"meta\":{\"k\":\"M\u00e4rz\"}},\n{\"cid\":\"$B\",\"name\":\"b\"}]"
+            })
+    void aLineInAnotherEncodingFailsAndNamesTheOption(String list) throws IOException {
+        assertThat(TestLists.items(TestLists.expand(list).getBytes(StandardCharsets.ISO_8859_1)))
+                .map(TestLists::describe)
+                .satisfiesExactly(
+                        item -> assertThat(item).contains("not UTF-8", "--charset"),
+                        item -> assertThat(item).endsWith(" $B b"));
+    }
+
+    @Test
+    void linesAcrossTheBuffersAndBeyondTheLookAheadKeepTheirNumbers() throws IOException {
+        assertThat(read("\r\n".repeat(100_000) + "$A\r\n".repeat(9000) + "$B"))
+                .hasSize(9001)
+                .endsWith("109001 $B");
+        assertThat(read(("#" + "x".repeat(65_000) + "\n").repeat(3) + "$A " + "n".repeat(65_476)))
+                .singleElement()
+                .asString()
+                .startsWith("4 $A n");
     }
 
     @Test
@@ -147,6 +169,8 @@ class TextListTest {
         new Random(1).nextBytes(random);
         assertThatThrownBy(() -> TestLists.items(random)).hasMessageContaining("binary file");
         assertThatThrownBy(() -> TestLists.items(new byte[5000])).hasMessageContaining("binary file");
+        assertThatThrownBy(() -> TestLists.items(TestLists.A.getBytes(StandardCharsets.UTF_16LE)))
+                .hasMessageContaining("--charset UTF-16LE");
         assertThatThrownBy(() -> TestLists.items("PK\3\4xl/workbook.xml"))
                 .hasMessageContaining("save the sheet as CSV");
     }
@@ -168,7 +192,8 @@ class TextListTest {
         InputStream list = new SequenceInputStream(
                 new ByteArrayInputStream(TestLists.expand(start).getBytes(StandardCharsets.UTF_8)), broken);
         List<ListItem> items = new ArrayList<>();
-        assertThatThrownBy(() -> PinListReader.read(list, null, TestLists.DEFAULT, TestLists.CLOCK, items::add))
+        assertThatThrownBy(() -> PinListReader.read(
+                        list, StandardCharsets.UTF_8, TestLists.DEFAULT, TestLists.CLOCK, items::add))
                 .isInstanceOf(IOException.class)
                 .hasMessage("cut");
         assertThat(items).singleElement().isInstanceOf(ListItem.Entry.class);

@@ -66,7 +66,11 @@ class JsonPinTextTest {
     @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE"})
     void everyFormThatEditorsSaveIsRead(String charset) throws IOException {
         // Java puts a mark before what it calls UTF-16
-        for (String mark : charset.equals("UTF-16") ? List.of("") : List.of("", "\ufeff")) {
+        for (String mark : switch (charset) {
+            case "UTF-8" -> List.of("", "\ufeff");
+            case "UTF-16" -> List.of("");
+            default -> List.of("\ufeff");
+        }) {
             for (boolean partial : new boolean[] {false, true}) {
                 String lines = mark + PIN + "\r\n\r\n" + PIN + "\r\n";
                 byte[] bytes = lines.getBytes(Charset.forName(charset));
@@ -110,7 +114,7 @@ class JsonPinTextTest {
                             reason -> assertThat(reason).startsWith("line 2 is no pin: cid"),
                             reason -> assertThat(reason).startsWith("line 3 is no pin: a pin must be"),
                             reason -> assertThat(reason).isEqualTo("line 4 holds more than one pin"),
-                            reason -> assertThat(reason).startsWith("line 6 is no pin: Invalid UTF-8"),
+                            reason -> assertThat(reason).startsWith("line 6 is not UTF-8"),
                             reason -> assertThat(reason).startsWith("line 7 is no pin: Unexpected end"));
         }
     }

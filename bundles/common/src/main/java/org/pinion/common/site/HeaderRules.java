@@ -26,7 +26,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pinion.common.text.LineReader;
-import org.pinion.common.text.TextDecoder;
+import org.pinion.common.text.TextFile;
 
 /**
  * The file {@code _headers} of a site, in Netlify's syntax: a path, followed by the headers of the responses for it. Immutable.
@@ -58,7 +58,7 @@ public final class HeaderRules {
         this.faults = List.copyOf(faults);
     }
 
-    /** Reads a file of up to 64 KiB in any usual encoding. It fails only if the stream does; bad lines become {@link #faults}. */
+    /** Reads a file of up to 64 KiB. It fails only if the stream does; bad lines become {@link #faults}. */
     public static HeaderRules read(InputStream file) throws IOException {
         byte[] bytes = file.readNBytes(MAX_BYTES + 1);
         if (bytes.length > MAX_BYTES) {
@@ -67,7 +67,7 @@ public final class HeaderRules {
         }
         List<Rule> rules = new ArrayList<>();
         List<String> faults = new ArrayList<>();
-        LineReader lines = new LineReader(new TextDecoder(new ByteArrayInputStream(bytes), null), MAX_BYTES);
+        LineReader lines = new LineReader(new ByteArrayInputStream(bytes), MAX_BYTES);
         for (LineReader.Line line = lines.nextLine(); line != null; line = lines.nextLine()) {
             String fault = add(LineReader.strip(line.text()), rules);
             if (!fault.isEmpty()) {
@@ -90,6 +90,9 @@ public final class HeaderRules {
                             .map(MatchResult::group)
                             .toList(),
                     new ArrayList<>()));
+            if (TextFile.isMalformed(line)) {
+                return "it " + TextFile.NOT_UTF_8;
+            }
             return line.startsWith("/") ? "" : "a rule cannot name a host; begin it with /";
         }
         Matcher header = HEADER.matcher(line);

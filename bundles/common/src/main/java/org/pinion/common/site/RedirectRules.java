@@ -21,7 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.text.LineReader;
-import org.pinion.common.text.TextDecoder;
+import org.pinion.common.text.TextFile;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
@@ -115,7 +115,7 @@ public final class RedirectRules {
                     "redirects file size cannot exceed " + MAX_BYTES + " bytes, and it has " + stat.fileBytes());
         }
         try (InputStream in = reader.open(file)) {
-            return parse(new TextDecoder(new ByteArrayInputStream(in.readNBytes(MAX_BYTES)), null), dialect);
+            return parse(new LineReader(new ByteArrayInputStream(in.readNBytes(MAX_BYTES)), MAX_BYTES), dialect);
         }
     }
 
@@ -123,16 +123,19 @@ public final class RedirectRules {
         return new RedirectRules(dialect, List.of(), List.of(new Fault(0, reason)));
     }
 
-    private static RedirectRules parse(TextDecoder text, Dialect dialect) throws IOException {
-        if (text.binaryFormat() != null) {
-            return unusable(dialect, "it is not a text file");
-        }
+    private static RedirectRules parse(LineReader lines, Dialect dialect) throws IOException {
         List<RedirectRule> rules = new ArrayList<>();
         List<Fault> faults = new ArrayList<>();
-        LineReader lines = new LineReader(text, MAX_BYTES);
         for (LineReader.Line line = lines.nextLine(); line != null; line = lines.nextLine()) {
+            if (rules.isEmpty() && line.isBinary()) {
+                return unusable(dialect, "it " + TextFile.NOT_UTF_8);
+            }
             List<String> words = LineReader.words(line.text());
             if (words.isEmpty() || words.get(0).startsWith("#")) {
+                continue;
+            }
+            if (words.stream().takeWhile(word -> !word.startsWith("#")).anyMatch(TextFile::isMalformed)) {
+                faults.add(new Fault(line.number(), "it " + TextFile.NOT_UTF_8));
                 continue;
             }
             try {

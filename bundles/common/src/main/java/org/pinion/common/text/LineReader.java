@@ -14,153 +14,100 @@
 package org.pinion.common.text;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.Reader;
-import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The characters of a text, line by line or as a stream. LF, CRLF and CR end a line. A read blocks only if it
- * has nothing to return, so that a client can wait for the result of a line before it sends the next. Not thread-safe.
+ * Reads lines of a bounded length, which {@link java.io.BufferedReader} cannot. LF, CRLF and CR end a line. A read blocks only if it
+ * has no line to return, so that a client can wait for the result of a line before it sends the next. Not thread-safe.
  */
-public final class LineReader extends Reader {
-    /** The default limit of a line. */
+public final class LineReader {
+    /** The usual limit of a line. */
     public static final int MAX_LINE_CHARS = 64 << 10;
+    /** How many characters this reader may have taken from its source beyond the last line. */
+    public static final int BUFFER_CHARS = 8 << 10;
 
-    private static final int READ_CHARS = 16 << 10;
     private static final Pattern TERMINAL_COLOURS = Pattern.compile("\\e\\[[0-9;]*m");
 
     /**
-     * A line without its end and without a byte-order mark, which concatenated files also have in the middle.
+     * A line without its end.
      *
      * @param isTooLong whether the text is only its beginning
      */
-    public record Line(long number, String text, boolean isTooLong) {}
+    public record Line(long number, String text, boolean isTooLong) {
+        /** Whether it has several control characters that no text has. A single one may be damage to a text. */
+        public boolean isBinary() {
+            return text.chars().filter(c -> c < '\t' || (c > '\r' && c < 0x1a)).count() > 1;
+        }
+    }
 
-    private final TextDecoder decoder;
+    private final Reader source;
     private final int maxLineChars;
-    private char[] buffer = new char[2 * READ_CHARS];
+    private final char[] buffer = new char[BUFFER_CHARS];
     private int position;
     private int end;
     private long lineCount;
     private boolean afterCarriageReturn;
     private boolean insideLongLine;
-    private boolean isRemembering;
 
-    /** Reads in bounded memory. A line with more characters than the limit is {@link Line#isTooLong}. */
-    public LineReader(TextDecoder decoder, int maxLineChars) {
-        this.decoder = decoder;
+    /** Reads characters. A line with more of them than the limit is {@link Line#isTooLong}. The source stays the caller's to close. */
+    public LineReader(Reader source, int maxLineChars) {
+        this.source = source;
         this.maxLineChars = maxLineChars;
     }
 
-    /** A reader that keeps everything that is read in memory until {@link #rewind}; the caller bounds it. */
-    public static LineReader withLookAhead(TextDecoder decoder) {
-        LineReader reader = new LineReader(decoder, MAX_LINE_CHARS);
-        reader.isRemembering = true;
-        return reader;
+    /** Reads bytes, which {@link TextFile#reader} decodes. */
+    public LineReader(InputStream in, int maxLineChars) throws IOException {
+        this(TextFile.reader(in, StandardCharsets.UTF_8), maxLineChars);
     }
 
-    /** Ends the look-ahead of {@link #withLookAhead}, and continues after this number of lines. Call it at most once. */
-    public void rewind(long skippedLines) throws IOException {
-        position = 0;
-        lineCount = 0;
+    /** The next line, or null at the end. A line that is too long is returned at once, and its rest is skipped by the next call. */
+    public @Nullable Line nextLine() throws IOException {
+        while (insideLongLine) {
+            readLine();
+        }
+        String text = readLine();
+        return text == null ? null : new Line(++lineCount, text, insideLongLine);
+    }
+
+    private @Nullable String readLine() throws IOException {
+        if (afterCarriageReturn && fill() && buffer[position] == '\n') {
+            position++;
+        }
         afterCarriageReturn = false;
         insideLongLine = false;
-        isRemembering = false;
-        for (long i = 0; i < skippedLines; i++) {
-            nextLine();
-        }
-    }
-
-    /** The characters of the look-ahead so far. */
-    public int lookAheadChars() {
-        return position;
-    }
-
-    /** The number of lines that {@link #nextLine} has returned or {@link #rewind} has skipped. */
-    public long lineCount() {
-        return lineCount;
-    }
-
-    /** The next line, or null at the end. */
-    public @Nullable Line nextLine() throws IOException {
-        while (insideLongLine && available(1)) {
-            char c = buffer[position++];
-            afterCarriageReturn = c == '\r';
-            insideLongLine = c != '\r' && c != '\n';
-        }
-        if (!skipLineFeedAndMark()) {
-            return null;
-        }
-        int length = 0;
-        while (length <= maxLineChars && available(length + 1)) {
-            char c = buffer[position + length];
-            if (c == '\n' || c == '\r') {
-                afterCarriageReturn = c == '\r';
-                return take(length, 1);
+        StringBuilder text = new StringBuilder();
+        while (!insideLongLine && fill()) {
+            int start = position;
+            int limit = Math.min(end, start + maxLineChars + 1 - text.length());
+            while (position < limit && buffer[position] != '\n' && buffer[position] != '\r') {
+                position++;
             }
-            length++;
-        }
-        insideLongLine = length > maxLineChars;
-        return take(length, 0);
-    }
-
-    private Line take(int length, int terminator) {
-        Line line = new Line(++lineCount, new String(buffer, position, length), insideLongLine);
-        position += length + terminator;
-        return line;
-    }
-
-    /** Moves to the first character of a line; false at the end. */
-    private boolean skipLineFeedAndMark() throws IOException {
-        if (afterCarriageReturn && available(1) && buffer[position] == '\n') {
-            position++;
-        }
-        afterCarriageReturn = false;
-        if (available(1) && buffer[position] == '\ufeff') {
-            position++;
-        }
-        return available(1);
-    }
-
-    private boolean available(int count) throws IOException {
-        while (end - position < count) {
-            if (!isRemembering) {
-                System.arraycopy(buffer, position, buffer, 0, end - position);
-                end -= position;
-                position = 0;
+            text.append(buffer, start, position - start);
+            if (position < limit) {
+                afterCarriageReturn = buffer[position++] == '\r';
+                return text.toString();
             }
-            if (buffer.length - end < READ_CHARS) {
-                buffer = Arrays.copyOf(buffer, 2 * buffer.length);
-            }
-            CharBuffer free = CharBuffer.wrap(buffer, end, READ_CHARS);
-            if (!decoder.decode(free)) {
-                return false;
-            }
-            end = free.position();
+            insideLongLine = text.length() > maxLineChars;
         }
-        return true;
+        return text.isEmpty() ? null : text.toString();
     }
 
-    @Override
-    public int read(char[] target, int offset, int length) throws IOException {
-        if (!skipLineFeedAndMark()) {
-            return -1;
+    /** Makes a character available; false at the end. */
+    private boolean fill() throws IOException {
+        if (position == end) {
+            end = Math.max(0, source.read(buffer));
+            position = 0;
         }
-        int count = Math.min(length, end - position);
-        System.arraycopy(buffer, position, target, offset, count);
-        position += count;
-        return count;
+        return position < end;
     }
 
-    /** The stream stays the caller's to close. */
-    @Override
-    public void close() {}
-
-    /** A text without terminal colours and the blanks around it, including non-breaking ones, NUL padding and the end-of-file character of DOS. */
+    /** A text without terminal colours and the blanks around it, including non-breaking ones, the byte-order marks of joined files, NUL padding and the end-of-file character of DOS. */
     public static String strip(String written) {
         String text = written.indexOf('\u001b') < 0
                 ? written
@@ -179,8 +126,7 @@ public final class LineReader extends Reader {
     /** Splits a text at its blanks. No word is empty. */
     public static List<String> words(String text) {
         List<String> words = new ArrayList<>();
-        int from = 0;
-        while (from < text.length()) {
+        for (int from = 0; from < text.length(); ) {
             int to = endOfWord(text, from);
             if (to > from) {
                 words.add(text.substring(from, to));
@@ -190,12 +136,8 @@ public final class LineReader extends Reader {
         return words;
     }
 
-    /** The index of the first blank of a text, or its length if it has none. */
-    public static int endOfWord(String text) {
-        return endOfWord(text, 0);
-    }
-
-    private static int endOfWord(String text, int from) {
+    /** The index of the first blank of a text from an index on, or its length if there is none. */
+    public static int endOfWord(String text, int from) {
         int end = from;
         while (end < text.length() && !isBlank(text.charAt(end))) {
             end++;

@@ -18,13 +18,13 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.pinion.common.text.TextFile;
 import org.pinion.config.load.ClusterSettingsReader;
 import org.pinion.config.load.DaemonFlags;
 import org.pinion.config.load.LoadedConfig;
 import org.pinion.config.schema.SectionNames;
 import org.pinion.config.schema.SettingValues;
 import org.pinion.spi.config.internal.ConfigFiles.Store;
-import org.pinion.spi.config.internal.TextFile;
 
 /**
  * Detects a datastore of the Go implementation in a peer folder that has no Pinion datastore yet. That datastore is

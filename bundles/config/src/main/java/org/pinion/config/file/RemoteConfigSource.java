@@ -24,8 +24,8 @@ import org.pinion.common.Waits;
 import org.pinion.common.http.OutboundHttp;
 import org.pinion.common.http.OutboundRequest;
 import org.pinion.common.http.OutboundResponse;
+import org.pinion.common.text.TextFile;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.config.internal.TextFile;
 
 /** Fetches the configuration from the URL in the {@code source} key of service.json, with limits on time and size. */
 public final class RemoteConfigSource {

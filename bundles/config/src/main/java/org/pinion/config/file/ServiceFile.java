@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.config.internal.TextFile;
+import org.pinion.common.text.TextFile;
 
 /** Reads service.json, or what its {@code source} names. Unknown keys and the order of all keys stay as they are. */
 public final class ServiceFile {

@@ -21,12 +21,12 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.text.TextFile;
 import org.pinion.config.file.JsonTree;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.ipld.multiformats.PublicKey;
-import org.pinion.spi.config.internal.TextFile;
 
 /**
  * A peer's ID and private key, as stored in identity.json. The key never appears in messages.

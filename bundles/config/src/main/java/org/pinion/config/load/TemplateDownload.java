@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import org.pinion.common.text.TextFile;
 import org.pinion.config.file.PeerPaths;
 import org.pinion.config.file.PrivateFiles;
 import org.pinion.config.file.RemoteConfigSource.SourceUnavailableException;
@@ -26,7 +27,6 @@ import org.pinion.config.schema.ActiveSection;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.config.internal.TextFile;
 import org.pinion.spi.names.PathDownloader;
 
 /** Downloads a follower's template: from a URL, or from an IPFS path with a temporary embedded node. */

@@ -14,9 +14,9 @@
 package org.pinion.config.schema;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.pinion.common.text.TextFile;
 
 /** Checks the files that a section names, so that its component can open them later. */
 final class FileChecks {
@@ -50,9 +50,8 @@ final class FileChecks {
 
     private static boolean has(Path file, String wanted) {
         try {
-            // UTF-16 files have a zero byte beside each letter.
-            String text = Files.size(file) > MAX_BYTES ? "" : Files.readString(file, StandardCharsets.ISO_8859_1);
-            return text.replace("\0", "").contains(wanted);
+            return Files.size(file) <= MAX_BYTES
+                    && TextFile.decodeLeniently(Files.readAllBytes(file)).contains(wanted);
         } catch (IOException e) {
             return false;
         }

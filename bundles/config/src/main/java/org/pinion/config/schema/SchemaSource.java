@@ -15,7 +15,7 @@ package org.pinion.config.schema;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import org.pinion.common.text.TextFile;
 import org.pinion.config.file.JsonTree;
 
 /**
@@ -49,8 +49,7 @@ public record SchemaSource(String bundle, String origin, String text) {
             if (bytes.length > MAX_BYTES) {
                 throw new IOException("it is larger than the limit of " + MAX_BYTES + " bytes");
             }
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            return new SchemaSource(bundle, origin, text.startsWith("\uFEFF") ? text.substring(1) : text);
+            return new SchemaSource(bundle, origin, TextFile.decodeLeniently(bytes));
         }
     }
 

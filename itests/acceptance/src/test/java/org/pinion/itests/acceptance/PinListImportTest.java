@@ -54,7 +54,7 @@ class PinListImportTest {
             assertThat(peer.ctl("pin", "ls", "bafkqaa3don3a").expectSuccess()).contains("<b>photos");
 
             Path columns =
-                    Files.writeString(folder.resolve("columns.csv"), "image,<i>more\nbafkqabddn5wdc,bafkqabddn5wde\n");
+                    Files.writeString(folder.resolve("columns.csv"), "cid,<i>more\nbafkqabddn5wdc,bafkqabddn5wde\n");
             browser.driver()
                     .findElement(By.cssSelector("input[aria-label='List file']"))
                     .sendKeys(columns.toString());

@@ -267,8 +267,8 @@ class ClusterSitesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "windows-1252"})
-    void bothDialectsReadEveryEncodingAndNoBreakSpaces(String charset) throws IOException {
+    @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM"})
+    void bothDialectsReadUtf16AndNoBreakSpaces(String charset) throws IOException {
         byte[] rules = "/*\u00a0\u00a0/new 302\r\n".getBytes(Charset.forName(charset));
         live = directory(Map.of(RedirectRules.FILE, NODE.put(Cid.RAW, rules)));
         assertThat(List.of(visit(HOST, "/a"), visit(live + ".ipfs.localhost", "/a")))

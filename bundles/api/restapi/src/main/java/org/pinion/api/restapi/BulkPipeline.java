@@ -70,7 +70,7 @@ final class BulkPipeline {
         this.executors = executors;
     }
 
-    void run(InputStream body, @Nullable Charset charset, ListSelection selection) throws IOException {
+    void run(InputStream body, Charset charset, ListSelection selection) throws IOException {
         InputStream flushing = new FilterInputStream(body) {
             @Override
             public int read(byte[] target, int offset, int length) throws IOException {

@@ -15,10 +15,10 @@ package org.pinion.api.restapi;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.CallerPart;
 import org.pinion.lists.ListSelection;
 import org.pinion.lists.PinCsv;
@@ -55,7 +55,7 @@ final class BulkRoutes {
             Parameter.query(
                     "charset",
                     ApiSchema.STRING,
-                    "The encoding of the list, such as windows-1251; detected by default"));
+                    "The encoding of a list without a byte-order mark, such as windows-1252; UTF-8 by default"));
 
     private final BulkChanges.Services services;
     private final PinRoutes pins;
@@ -137,9 +137,9 @@ final class BulkRoutes {
         return new ListSelection(fields, all, PinParameters.bool(request, "partial", false), !pinning);
     }
 
-    private static @Nullable Charset charset(String name) {
+    private static Charset charset(String name) {
         try {
-            return name.isEmpty() ? null : Charset.forName(name);
+            return name.isEmpty() ? StandardCharsets.UTF_8 : Charset.forName(name);
         } catch (IllegalArgumentException e) {
             throw PinParameters.bad(
                     "parameter charset invalid: \"" + name + "\" is not an encoding such as windows-1251");

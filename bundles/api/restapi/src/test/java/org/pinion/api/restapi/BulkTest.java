@@ -142,7 +142,8 @@ class BulkTest {
         }
         api.cluster.pins.clear();
         String wide = ("\"" + CID + "\"").replaceAll("(.)", "$1\0");
-        assertThat(api.raw("POST /bulk/pin HTTP/1.0\r\nContent-Length: " + wide.length() + "\r\n\r\n" + wide))
+        assertThat(api.raw("POST /bulk/pin?charset=UTF-16LE HTTP/1.0\r\nContent-Length: " + wide.length() + "\r\n\r\n"
+                        + wide))
                 .startsWith("HTTP/1.1 200");
         assertThat(api.cluster.pins).containsOnlyKeys(Cid.parse(CID));
     }

@@ -246,14 +246,14 @@ class PinListsTest {
     }
 
     @Test
-    void aSecondColumnFailsTheCommandUntilColumnsAreChosen() throws IOException {
+    void unknownColumnsFailTheCommandUntilTheyAreChosen() throws IOException {
         String list = "token,Image,\"Meta, old\"\n1," + A + "," + B;
 
         Run run = ctl(list, "pin", "add");
         assertThat(run.code).isOne();
-        assertThat(run.out).isEqualTo("added: 1, changed: 0, unchanged: 0, left out: 1, failed: 0\n");
+        assertThat(run.out).isEqualTo("added: 0, changed: 0, unchanged: 0, left out: 2, failed: 0\n");
         assertThat(run.err)
-                .contains("line 2: " + B, "1 CID was left out", "--field from \"Image\" (1), \"Meta, old\" (1)");
+                .contains("line 2: " + B, "2 CIDs were left out", "--field from \"Image\" (1), \"Meta, old\" (1)");
         assertThat(ctl(list, "pin", "add", "--all-fields").code).isZero();
         assertThat(ctl(list, "pin", "rm").out).isEqualTo("removed: 0, left out: 2, failed: 0\n");
         assertThat(ctl(list, "pin", "rm", "--field", "").code).isNotZero();

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.pinion.common.InputFiles;
 import org.pinion.common.text.LineReader;
-import org.pinion.common.text.TextDecoder;
+import org.pinion.common.text.TextFile;
 
 /** Rules in the style of .gitignore. As in Kubo, whose CIDs have to result, they match an entry's name and never its path. For one thread. */
 final class IgnoreRules {
@@ -60,13 +60,18 @@ final class IgnoreRules {
 
     private record Rule(PathMatcher names, boolean ignores) {}
 
-    /** Adds the rules of a text file in any usual encoding. */
+    /** Adds the rules of a text file. */
     void read(Path file) throws IOException {
         try (InputStream in = InputFiles.open(file)) {
-            LineReader lines = new LineReader(new TextDecoder(in, null), LineReader.MAX_LINE_CHARS);
+            LineReader lines = new LineReader(in, LineReader.MAX_LINE_CHARS);
             for (LineReader.Line line = lines.nextLine(); line != null; line = lines.nextLine()) {
                 if (line.number() > MAX_LINES) {
                     throw new IllegalArgumentException(file + " has more than " + MAX_LINES + " lines");
+                }
+                // A rule that cannot match would add the files that it is meant to keep out.
+                if (line.isBinary()
+                        || (TextFile.isMalformed(line.text()) && !line.text().startsWith("#"))) {
+                    throw new IllegalArgumentException(file + ": line " + line.number() + " " + TextFile.NOT_UTF_8);
                 }
                 add(line.text());
             }

@@ -68,7 +68,10 @@ final class PinListFile {
                 Option.texts("with --file, use only the CIDs in this column or JSON field; can be repeated", "field"),
                 Option.flag("with --file, use the CIDs in every column or JSON field", "all-fields"),
                 Option.flag("with --file, accept a list that is only a part of an export", "partial"),
-                Option.text("", "with --file, the encoding of the list; detected by default", "charset"));
+                Option.text(
+                        "",
+                        "with --file, the encoding of a list without a byte-order mark; UTF-8 by default",
+                        "charset"));
     }
 
     /** Whether the command has a list. Fails if its words contradict each other. */

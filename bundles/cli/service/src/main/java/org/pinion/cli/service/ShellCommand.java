@@ -15,7 +15,6 @@ package org.pinion.cli.service;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.ShellClient;
 import org.pinion.cli.launcher.Tty;
+import org.pinion.common.text.TextFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -49,7 +49,6 @@ import picocli.CommandLine.ParentCommand;
             "owner may read; no port is opened. cluster:commands lists the commands; COMMAND --help explains one."
         })
 final class ShellCommand implements Callable<Integer> {
-    private static final int BYTE_ORDER_MARK = 0xfeff;
     private static final String PLAIN = "[A-Za-z0-9_@%+=:,./-]+";
 
     @ParentCommand
@@ -93,12 +92,7 @@ final class ShellCommand implements Callable<Integer> {
     }
 
     private int lines(ShellClient shell) throws IOException {
-        BufferedReader lines =
-                new BufferedReader(new InputStreamReader(program.surroundings.in(), StandardCharsets.UTF_8));
-        lines.mark(1);
-        if (lines.read() != BYTE_ORDER_MARK) {
-            lines.reset();
-        }
+        BufferedReader lines = new BufferedReader(TextFile.reader(program.surroundings.in(), StandardCharsets.UTF_8));
         for (String next = lines.readLine(); next != null; next = lines.readLine()) {
             int status = next.isBlank() || next.stripLeading().startsWith("#") ? 0 : run(shell, next);
             if (status != 0) {

@@ -36,7 +36,7 @@ import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.config.internal.TextFile;
+import org.pinion.common.text.TextFile;
 import org.pinion.spi.http.HttpSettings;
 
 /** Reads certificates and keys from PEM files, in every format that OpenSSL writes. */
@@ -171,14 +171,8 @@ final class PemFiles {
 
     /** PEM blocks are ASCII, but the text around them may have any encoding. */
     private static String decode(byte[] bytes) {
-        String text;
-        try {
-            text = TextFile.decode(bytes);
-        } catch (IllegalArgumentException olderEncoding) {
-            text = new String(bytes, StandardCharsets.ISO_8859_1);
-        }
         // concatenated files can contain several byte order marks
-        return text.replace(BYTE_ORDER_MARK, "");
+        return TextFile.decodeLeniently(bytes).replace(BYTE_ORDER_MARK, "");
     }
 
     private static IOException failed(String reason) {

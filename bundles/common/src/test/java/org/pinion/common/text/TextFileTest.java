@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.spi.config.internal;
+package org.pinion.common.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -27,10 +27,17 @@ class TextFileTest {
 
     @ParameterizedTest
     @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aTextIsReadWithAMarkAndWithout(String charset) {
+    void theMarkSelectsTheEncoding(String charset) {
         Charset saved = Charset.forName(charset);
-        assertThat(TextFile.decode(TEXT.getBytes(saved))).isEqualTo(TEXT);
         assertThat(TextFile.decode(("\ufeff" + TEXT).getBytes(saved))).isEqualTo(TEXT);
+    }
+
+    @Test
+    void aTextWithoutAMarkIsUtf8() {
+        assertThat(TextFile.decode(TEXT.getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TextFile.decode("{}".getBytes(StandardCharsets.UTF_16LE)))
+                .withMessageContaining("line 1 is not UTF-8");
     }
 
     @Test
