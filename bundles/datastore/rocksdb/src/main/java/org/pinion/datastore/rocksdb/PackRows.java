@@ -57,10 +57,6 @@ final class PackRows {
         return PLACES.scan(rows, from, to).map(row -> new Placed(row.key(), row.value()));
     }
 
-    static Cursor<Placed> readablePlaces(Datastore rows) {
-        return CorruptDataException.skipIn(places(rows, new byte[0], null));
-    }
-
     /** The number in a row, or {@code otherwise} if the row is missing or corrupt. */
     static long numberAt(Datastore rows, SingleRow<Long> row, long otherwise) {
         try {

@@ -182,12 +182,7 @@ public final class OperationTable {
         return pins.hasUnseen();
     }
 
-    /** Returns the next pin among the heads of the queues that was started fewer times than {@code turns}, or null. */
-    public @Nullable TrackerOperation firstPin(int turns) {
-        return firstPin(turns, owner -> 0);
-    }
-
-    /** The same for the owner that has the fewest {@code running} pins. */
+    /** Returns the next pin among the heads of the queues that was started fewer times than {@code turns}, of the owner that has the fewest {@code running} pins; or null. */
     public @Nullable TrackerOperation firstPin(int turns, ToIntFunction<String> running) {
         return pins.first(turns, running);
     }

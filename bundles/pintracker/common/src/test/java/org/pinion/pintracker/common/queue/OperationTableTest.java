@@ -58,7 +58,7 @@ class OperationTableTest {
     void cancelledWaitingOperationNeverRuns() {
         pin(1);
         unpin(1);
-        assertThat(operations.firstPin(1)).isNull();
+        assertThat(operations.firstPin(1, owner -> 0)).isNull();
         assertThat(operations.queuedPins()).isZero();
         assertThat(operations.nextUnpin(NOW).cid()).isEqualTo(cid(1));
     }
@@ -117,7 +117,7 @@ class OperationTableTest {
 
         assertThat(work).isCancelled();
         assertThat(operations.end(first)).isFalse();
-        assertThat(operations.firstPin(1)).isNull();
+        assertThat(operations.firstPin(1, owner -> 0)).isNull();
         TrackerOperation again = begin();
         assertThat(again.attempts()).isEqualTo(1);
         assertThat(again.turns()).isEqualTo(2);
@@ -176,7 +176,7 @@ class OperationTableTest {
     }
 
     private TrackerOperation begin() {
-        TrackerOperation first = operations.firstPin(Integer.MAX_VALUE);
+        TrackerOperation first = operations.firstPin(Integer.MAX_VALUE, owner -> 0);
         operations.start(first, NOW);
         return first;
     }
