@@ -299,7 +299,7 @@ final class RandomMembership {
         }
     }
 
-    /** Does what a removal leaves to the operator: it trusts the peers that the secret no longer admits, and saves the recovery secret. */
+    /** Does what a removal leaves to the operator: it trusts the peers that the secret no longer admits, and replaces and saves the recovery secret. */
     void followRemovalNotices() {
         for (SimulatedPeer member : cluster.open()) {
             if (member == leaving) {
@@ -311,6 +311,20 @@ final class RandomMembership {
             }
             if (cluster.joining && cluster.mode == SimulatedCluster.Mode.CRDT) {
                 trustNewPeersAt(member);
+            }
+        }
+        cluster.open().stream()
+                .filter(member -> member != leaving && member.problems().contains("recovery-secret-exposed"))
+                .findFirst()
+                .ifPresent(this::repeatRemovalsAt);
+    }
+
+    /** A member that was offline during a removal has kept the recovery secret from being rotated. */
+    private void repeatRemovalsAt(SimulatedPeer member) {
+        for (SimulatedPeer peer : cluster.peers) {
+            if (cluster.former.contains(peer) && knowsOfRemoval(member, peer)) {
+                log.accept(member + ": peers rm --force " + peer);
+                var unused = member.process().call(() -> member.operator().forceRemoval(peer.id.toString()));
             }
         }
     }
