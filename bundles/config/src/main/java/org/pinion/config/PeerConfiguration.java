@@ -69,7 +69,6 @@ import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.config.internal.ClusterSecretStore;
 import org.pinion.spi.config.internal.ClusterSecrets;
-import org.pinion.spi.config.internal.ConfigReset;
 import org.pinion.spi.config.internal.ConsensusSettings;
 import org.pinion.spi.config.internal.DiskConfig;
 import org.pinion.spi.config.internal.FollowerTemplates;
@@ -177,7 +176,6 @@ public final class PeerConfiguration {
         registrations.add(context.registerService(SynchronousConfigurationListener.class, edits, null));
         registrations.add(context.registerService(ConfigAdminEdits.class, edits, null));
         registrations.add(context.registerService(LiveConfig.class, started, null));
-        registrations.add(context.registerService(ConfigReset.class, started, null));
         registrations.add(context.registerService(DiskConfig.class, new ServiceFileDisks(started), null));
 
         registrations.add(

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.pinion.config.check.DatastoreFolderCheck;
 import org.pinion.config.check.GoDatastoreCheck;
@@ -42,10 +43,10 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.internal.ConfigFiles;
 import org.pinion.spi.config.internal.InvitationRedeemer;
-import org.pinion.spi.config.internal.MemberFiles;
+import org.pinion.spi.privacy.Privacy;
 
 /** Reads and creates a peer's files for the command-line programs, which run without an OSGi framework. */
-public final class PeerFiles implements ConfigFiles, MemberFiles {
+public final class PeerFiles implements ConfigFiles {
     /** For {@code ServiceLoader}. */
     public PeerFiles() {}
 
@@ -71,7 +72,14 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
         try {
             daemon = DaemonFlags.of(flags::get);
         } catch (IllegalArgumentException e) {
-            return new Reading(List.of(LoadedConfig.text(e)), List.of(), List.of(), Optional.empty());
+            return new Reading(
+                    List.of(LoadedConfig.text(e)),
+                    List.of(),
+                    List.of(),
+                    Optional.empty(),
+                    Map.of(),
+                    Set.of(),
+                    Privacy.PUBLIC);
         }
         LoadedConfig loaded = flags.containsKey(DaemonFlags.LAUNCHING) && IdentityFile.isPlausible(folder, environment)
                 ? LoadedConfig.withoutIdentity(folder, environment, daemon, JarSchemas.of(folder))
@@ -138,13 +146,6 @@ public final class PeerFiles implements ConfigFiles, MemberFiles {
                     "loading configurations: " + String.join("\n", loaded.faults()));
         }
         return EffectiveSettings.of(loaded, selection);
-    }
-
-    @Override
-    public List<String> check(Path folder, Map<String, String> environment) throws IOException {
-        LoadedConfig loaded = LoadedConfig.of(folder, environment);
-        ComponentSelection.of(loaded, DaemonFlags.NONE);
-        return List.copyOf(loaded.faults());
     }
 
     @Override

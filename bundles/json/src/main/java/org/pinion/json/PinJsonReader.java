@@ -82,8 +82,7 @@ public final class PinJsonReader {
      * Reads the object that starts at the parser's current token, and leaves the parser at its end.
      *
      * @param override is offered each field first; null if the reader takes them all
-     * @throws InvalidFieldException if a value is invalid
-     * @throws IllegalArgumentException if the value is not an object or has no CID
+     * @throws IllegalArgumentException if the value is not an object, has no CID, or has an invalid field
      * @throws IOException if the input fails or is not JSON
      */
     public Pin read(JsonParser in, @Nullable FieldOverride override) throws IOException {
@@ -102,7 +101,7 @@ public final class PinJsonReader {
                 }
                 in.skipChildren();
             } catch (IllegalArgumentException e) {
-                throw new InvalidFieldException(key, String.valueOf(e.getMessage()), e);
+                throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
             }
         }
         return fields.pin();

@@ -161,7 +161,7 @@ class PinJsonTest {
             })
     void anInvalidFieldIsNamed(String json, String message) {
         assertThatThrownBy(() -> read(json))
-                .isInstanceOf(InvalidFieldException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message);
     }
 }

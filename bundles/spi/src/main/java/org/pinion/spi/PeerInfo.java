@@ -79,56 +79,12 @@ public record PeerInfo(
                 error,
                 ipfs,
                 peername,
-                List.of());
-    }
-
-    /** A peer of which nobody has said whether it is reachable. */
-    public PeerInfo(
-            PeerId id,
-            List<Multiaddr> addresses,
-            List<PeerId> clusterPeers,
-            List<Multiaddr> clusterPeerAddresses,
-            String version,
-            String commit,
-            String rpcProtocol,
-            String error,
-            @Nullable IpfsId ipfs,
-            String peername,
-            List<String> problems) {
-        this(
-                id,
-                addresses,
-                clusterPeers,
-                clusterPeerAddresses,
-                version,
-                commit,
-                rpcProtocol,
-                error,
-                ipfs,
-                peername,
-                problems,
+                List.of(),
                 "");
     }
 
-    /** The same peer with these problems. */
-    public PeerInfo withProblems(List<String> now) {
-        return new PeerInfo(
-                id,
-                addresses,
-                clusterPeers,
-                clusterPeerAddresses,
-                version,
-                commit,
-                rpcProtocol,
-                error,
-                ipfs,
-                peername,
-                now,
-                reachability);
-    }
-
-    /** The same peer, reachable like this; see {@link org.pinion.spi.health.Reach#text}. */
-    public PeerInfo withReachability(String now) {
+    /** The same peer with what its ping reports; for the reachability, see {@link org.pinion.spi.health.Reach#text}. */
+    public PeerInfo withHealth(List<String> problems, String reachability) {
         return new PeerInfo(
                 id,
                 addresses,
@@ -141,7 +97,7 @@ public record PeerInfo(
                 ipfs,
                 peername,
                 problems,
-                now);
+                reachability);
     }
 
     /** A peer that could not be asked. */

@@ -64,11 +64,6 @@ public final class JsonOfflineState implements OfflineState {
     }
 
     @Override
-    public long exportTo(Datastore store, OutputStream out) throws IOException {
-        return exportTo(store, out, Privacy.PUBLIC);
-    }
-
-    @Override
     public long exportTo(Datastore store, OutputStream out, Privacy privacy) throws IOException {
         StoredPins pins = StoredPins.openForExport(store, codec);
         try (Cursor<Row> rows = pins.rows(null)) {
@@ -82,17 +77,7 @@ public final class JsonOfflineState implements OfflineState {
     }
 
     @Override
-    public long importFrom(Datastore store, InputStream in) throws IOException {
-        return importFrom(store, in, () -> {});
-    }
-
-    @Override
-    public long importFrom(Datastore store, InputStream in, Runnable beforeReplacing) throws IOException {
-        return importChecked(store, in, privacy -> beforeReplacing.run());
-    }
-
-    @Override
-    public long importChecked(Datastore store, InputStream in, Consumer<Privacy> beforeReplacing) throws IOException {
+    public long importFrom(Datastore store, InputStream in, Consumer<Privacy> beforeReplacing) throws IOException {
         try (SpooledPins pins = JsonPinText.spool(in, false, ForkJoinPool.commonPool())) {
             beforeReplacing.accept(pins.privacy());
             replace(store, pins);

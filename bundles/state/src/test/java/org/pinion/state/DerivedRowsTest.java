@@ -41,6 +41,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.spi.state.internal.PinGroups;
 
@@ -144,8 +145,8 @@ class DerivedRowsTest {
         write(randomChanges());
         PinChanges.Position before = pins.end();
         ByteArrayOutputStream export = new ByteArrayOutputStream();
-        new JsonOfflineState().exportTo(store, export);
-        new JsonOfflineState().importFrom(store, new ByteArrayInputStream(export.toByteArray()));
+        new JsonOfflineState().exportTo(store, export, Privacy.PUBLIC);
+        new JsonOfflineState().importFrom(store, new ByteArrayInputStream(export.toByteArray()), privacy -> {});
         pins = open();
 
         assertThat(pins.after(before, 1)).isEmpty();

@@ -61,9 +61,10 @@ class JsonOfflineStateTest {
         Runnable before = () -> rowsBefore.add(stopped.rows(Space.TRACKER).size());
         stopped.write(row, Durability.SYNC);
 
-        assertThatThrownBy(() -> offline.importFrom(stopped, new ByteArrayInputStream(new byte[] {'?'}), before))
+        assertThatThrownBy(() -> offline.importFrom(
+                        stopped, new ByteArrayInputStream(new byte[] {'?'}), privacy -> before.run()))
                 .isInstanceOf(ClusterException.class);
-        offline.importFrom(stopped, InputStream.nullInputStream(), before);
+        offline.importFrom(stopped, InputStream.nullInputStream(), privacy -> before.run());
 
         assertThat(rowsBefore).containsExactly(1);
         assertThat(stopped.rows(Space.TRACKER)).isEmpty();
@@ -98,7 +99,7 @@ class JsonOfflineStateTest {
         imports(line(1, "\"timestamp\":\"2024-05-06T07:08:09Z\""));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        new JsonOfflineState(ZoneId.of("Europe/Berlin"), List.of()).exportTo(store, out);
+        new JsonOfflineState(ZoneId.of("Europe/Berlin"), List.of()).exportTo(store, out, Privacy.PUBLIC);
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"timestamp\":\"2024-05-06T09:08:09+02:00\"");
     }
@@ -166,9 +167,9 @@ class JsonOfflineStateTest {
             }
         };
 
-        assertThat(state.importFrom(store, lines)).isEqualTo(count);
+        assertThat(state.importFrom(store, lines, privacy -> {})).isEqualTo(count);
         assertThat(StoredPins.open(store, new ProtobufPinCodec()).size()).isEqualTo(count);
-        assertThat(state.exportTo(store, java.io.OutputStream.nullOutputStream()))
+        assertThat(state.exportTo(store, java.io.OutputStream.nullOutputStream(), Privacy.PUBLIC))
                 .isEqualTo(count);
     }
 
@@ -253,12 +254,12 @@ class JsonOfflineStateTest {
     }
 
     private long imports(String lines) throws IOException {
-        return state.importFrom(store, new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)));
+        return state.importFrom(store, new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)), privacy -> {});
     }
 
     private String export() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        state.exportTo(store, out);
+        state.exportTo(store, out, Privacy.PUBLIC);
         return out.toString(StandardCharsets.UTF_8);
     }
 }

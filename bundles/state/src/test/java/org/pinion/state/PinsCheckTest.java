@@ -41,7 +41,8 @@ class PinsCheckTest {
     void twoPins() throws IOException {
         String lines = "{\"cid\":\"bafkqaaa\",\"type\":\"pin\",\"name\":\"a\"}"
                 + "{\"cid\":\"bafkqaayaaaaa\",\"type\":\"pin\",\"name\":\"b\",\"metadata\":{\"k\":\"v\"}}";
-        new JsonOfflineState().importFrom(store, new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)));
+        new JsonOfflineState()
+                .importFrom(store, new ByteArrayInputStream(lines.getBytes(StandardCharsets.UTF_8)), privacy -> {});
     }
 
     @Test

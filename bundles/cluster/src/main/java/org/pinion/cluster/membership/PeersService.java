@@ -181,8 +181,7 @@ final class PeersService implements Peers {
                     if (failure == null) {
                         return info == null
                                 ? failed(member, "empty response")
-                                : info.withProblems(directory.problems(member))
-                                        .withReachability(directory.reachability(member));
+                                : info.withHealth(directory.problems(member), directory.reachability(member));
                     }
                     if (isOffline) {
                         return offline(member);

@@ -118,7 +118,7 @@ class ProblemsTest {
             assertThat(alert.metric().peer()).isEqualTo(peer(2));
         });
         assertThat(new PeerDirectory(fakes.peer).problems(peer(2))).containsExactly("disk-full: 0 \"bytes\": free");
-        assertThat(PeerInfo.failed(peer(2), "").withProblems(List.of("a")).problems())
+        assertThat(PeerInfo.failed(peer(2), "").withHealth(List.of("a"), "").problems())
                 .containsExactly("a");
     }
 

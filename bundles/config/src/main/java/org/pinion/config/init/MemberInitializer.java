@@ -37,7 +37,7 @@ import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
 import org.pinion.spi.config.internal.ConfigFiles.InitResult;
 import org.pinion.spi.config.internal.InvitationRedeemer;
 
-/** Creates the files of an invited peer, as {@link org.pinion.spi.config.internal.MemberFiles#init} describes. For one use. */
+/** Creates the files of an invited peer, as {@link org.pinion.spi.config.internal.ConfigFiles} describes. For one use. */
 public final class MemberInitializer {
     private static final String ROUTING = "CLUSTER_EMBEDDED_ROUTING";
 

@@ -61,7 +61,6 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.config.internal.ConfigFiles;
-import org.pinion.spi.config.internal.ConfigReset;
 import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.config.internal.PolicyEntry;
 import org.pinion.spi.privacy.Privacy;
@@ -71,7 +70,7 @@ import org.pinion.spi.privacy.PrivacyMarks;
  * The configuration of the running peer. Each change produces a whole document that is validated like a file, then published,
  * and rolled back if a component refuses it. Any thread; changes are serialized by this object's monitor.
  */
-public final class RunningConfig implements LiveConfig, ConfigReset {
+public final class RunningConfig implements LiveConfig {
     private static final String API = "api.";
     private static final Duration DELIVERY_LIMIT = Duration.ofSeconds(30);
     private static final Duration LISTEN_LIMIT = Duration.ofSeconds(2);

@@ -38,13 +38,8 @@ import org.pinion.spi.config.internal.OwnSettings;
 final class RunningOwnSettings implements OwnSettings {
     private final RunningConfig config;
 
-    private RunningOwnSettings(RunningConfig config) {
+    RunningOwnSettings(RunningConfig config) {
         this.config = config;
-    }
-
-    /** A caller of the constructor would make the JVM load the contract when it verifies that caller, in every idle peer. */
-    static OwnSettings of(RunningConfig config) {
-        return new RunningOwnSettings(config);
     }
 
     @Override

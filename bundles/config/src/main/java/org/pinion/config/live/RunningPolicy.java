@@ -147,6 +147,6 @@ public final class RunningPolicy implements PolicySettings {
 
     @Override
     public OwnSettings own() {
-        return RunningOwnSettings.of(config);
+        return new RunningOwnSettings(config);
     }
 }

@@ -95,7 +95,7 @@ class EmbeddedSwitchTest {
                 .contains("routing_bootstrap=[/dnsaddr/", "provide_strategy=pinned", "pin_timeout=7m")
                 .contains("peering=[/ip4/127.0.0.2/tcp/1/p2p/" + ID);
         assertThat(section("api.kuborpc")).contains("/ip4/127.0.0.1/tcp/5001");
-        assertThat(new PeerFiles().check(peer, Map.of())).isEmpty();
+        assertThat(new PeerFiles().read(peer, Map.of(), Map.of()).faults()).isEmpty();
         assertThat(peer.resolve("service.json.old.0")).hasContent(before);
     }
 

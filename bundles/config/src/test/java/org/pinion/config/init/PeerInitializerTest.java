@@ -131,7 +131,8 @@ class PeerInitializerTest {
                 .contains("\"scope\": \"cluster\"")
                 .contains("\"storage_max\": \"auto\"")
                 .contains("\"rocksdb\": {}");
-        assertThat(new PeerFiles().check(folder(dir), Map.of())).isEmpty();
+        assertThat(new PeerFiles().read(folder(dir), Map.of(), Map.of()).faults())
+                .isEmpty();
     }
 
     @Test
@@ -158,7 +159,8 @@ class PeerInitializerTest {
         assertThat(service())
                 .contains("\"routing\": \"auto\"", "https://own.example")
                 .doesNotContain("libp2p.io", "cid.contact");
-        assertThat(new PeerFiles().check(folder(dir), Map.of())).isEmpty();
+        assertThat(new PeerFiles().read(folder(dir), Map.of(), Map.of()).faults())
+                .isEmpty();
     }
 
     @Test

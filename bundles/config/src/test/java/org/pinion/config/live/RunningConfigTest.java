@@ -711,7 +711,7 @@ class RunningConfigTest {
         assertThat(running.set("informer.disk.metric_ttl", "null")).contains("\"1m0s\" -> \"30s\"");
         assertThat(running.set("cluster.connection_manager", "null")).contains("50 -> 400", "20 -> 100");
         running.save();
-        assertThat(new PeerFiles().check(dir, Map.of())).isEmpty();
+        assertThat(new PeerFiles().read(dir, Map.of(), Map.of()).faults()).isEmpty();
     }
 
     @Test
@@ -815,7 +815,7 @@ class RunningConfigTest {
         assertThat(framework.configurations()).containsKey(MAP).doesNotContainKey(STATELESS);
         assertThat(running.show("pin_tracker")).contains("maptracker").doesNotContain("stateless");
         running.save();
-        assertThat(new PeerFiles().check(dir, Map.of())).isEmpty();
+        assertThat(new PeerFiles().read(dir, Map.of(), Map.of()).faults()).isEmpty();
         assertThat(ConfigRevision.first(LoadedConfig.of(dir, Map.of()), DaemonFlags.NONE)
                         .runs("pin_tracker.maptracker"))
                 .isTrue();

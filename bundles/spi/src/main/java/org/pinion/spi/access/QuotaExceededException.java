@@ -24,29 +24,15 @@ public final class QuotaExceededException extends ClusterException {
     private static final long serialVersionUID = 1L;
 
     private final String resource;
-    private final long used;
-    private final long allowed;
 
-    /** A refusal with a message that names the same numbers. */
-    public QuotaExceededException(String message, String resource, long used, long allowed) {
+    /** A refusal with a message that says what is used and what is allowed. */
+    public QuotaExceededException(String message, String resource) {
         super(ErrorCode.FORBIDDEN, message);
         this.resource = resource;
-        this.used = used;
-        this.allowed = allowed;
     }
 
     /** The limit that was reached: {@code bytes}, {@code pins}, {@code unfinished} or {@code trash}. */
     public String resource() {
         return resource;
-    }
-
-    /** How much the user has, without what was refused. */
-    public long used() {
-        return used;
-    }
-
-    /** The limit. */
-    public long allowed() {
-        return allowed;
     }
 }

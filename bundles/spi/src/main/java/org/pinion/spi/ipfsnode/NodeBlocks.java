@@ -38,9 +38,7 @@ public interface NodeBlocks {
     Cursor<Cid> list();
 
     /** How many blocks are here; negative if that is not known. */
-    default long count() {
-        return -1;
-    }
+    long count();
 
     /** Holds off garbage collection of blocks that are put with it. */
     Keep keep();

@@ -40,12 +40,13 @@ public interface NodeNetwork {
     boolean disconnect(PeerId peer);
 
     /** How content and nodes are found beyond the connections; empty for a node that asks nobody. */
-    default Optional<NodeRouting> routing() {
-        return Optional.empty();
-    }
+    Optional<NodeRouting> routing();
 
     /** What was exchanged since the start. */
     Traffic traffic();
+
+    /** The bytes of streams since the start by protocol ID, without the overhead of encryption and multiplexing. */
+    Map<String, Usage> bandwidth();
 
     /**
      * A connection.
@@ -71,13 +72,16 @@ public interface NodeNetwork {
      * @param blocksSent blocks that went
      * @param bytesSent their bytes
      * @param duplicateBlocks blocks that came again
-     * @param wants blocks that are wanted now
      */
-    record Traffic(
-            long blocksReceived,
-            long bytesReceived,
-            long blocksSent,
-            long bytesSent,
-            long duplicateBlocks,
-            int wants) {}
+    record Traffic(long blocksReceived, long bytesReceived, long blocksSent, long bytesSent, long duplicateBlocks) {}
+
+    /**
+     * The traffic of one protocol.
+     *
+     * @param inBytes received in total
+     * @param outBytes sent in total
+     * @param inRate received recently, in bytes per second
+     * @param outRate sent recently, in bytes per second
+     */
+    record Usage(long inBytes, long outBytes, double inRate, double outRate) {}
 }

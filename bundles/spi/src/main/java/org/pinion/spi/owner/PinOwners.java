@@ -29,17 +29,13 @@ public interface PinOwners {
     CompletionStage<Pin> claim(Claim claim);
 
     /** As {@link #claim(Claim)}, but may write inline. */
-    default CompletionStage<Pin> claim(Claim claim, InlinePermit permit) {
-        return claim(claim);
-    }
+    CompletionStage<Pin> claim(Claim claim, InlinePermit permit);
 
     /** Adjusts a pin to its owners now, and removes it if all have ended. */
     CompletionStage<Void> reconcile(Cid cid);
 
     /** As {@link #reconcile(Cid)}, but may write inline. */
-    default CompletionStage<Void> reconcile(Cid cid, InlinePermit permit) {
-        return reconcile(cid);
-    }
+    CompletionStage<Void> reconcile(Cid cid, InlinePermit permit);
 
     /** Has a pin reviewed in a moment, because a record has changed. Never blocks; false if too many pins are waiting already. */
     boolean changed(Cid cid);

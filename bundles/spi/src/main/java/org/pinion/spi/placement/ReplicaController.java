@@ -33,9 +33,7 @@ public interface ReplicaController {
     boolean isLeaving(PeerId peer);
 
     /** Whether an operator has said that a peer is gone for good. A draining peer is not, and may still write. */
-    default boolean isRetired(PeerId peer) {
-        return false;
-    }
+    boolean isRetired(PeerId peer);
 
     /** Makes the controller on this peer look for work soon. */
     void wake();

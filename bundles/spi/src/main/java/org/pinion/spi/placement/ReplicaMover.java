@@ -36,11 +36,7 @@ public interface ReplicaMover {
     CompletionStage<CopySurvey> survey(Pin pin, Collection<PeerId> peers);
 
     /** As {@link #survey} for many pins, with shared requests to each peer. The stages are in the order of the questions. */
-    default List<CompletionStage<CopySurvey>> surveyAll(List<Question> questions) {
-        return questions.stream()
-                .map(question -> survey(question.pin(), question.peers()))
-                .toList();
-    }
+    List<CompletionStage<CopySurvey>> surveyAll(List<Question> questions);
 
     /**
      * Takes a pin one step towards other allocations, and changes nothing else about it. Holders that may have the content

@@ -169,9 +169,7 @@ public final class Guards {
                     "the content has " + bytes + " bytes, and " + user + " uses " + quota.usedBytes()
                             + " of the allowed " + quota.allowedBytes()
                             + "; delete something, or ask for a larger quota",
-                    "bytes",
-                    quota.usedBytes(),
-                    quota.allowedBytes());
+                    "bytes");
         }
     }
 

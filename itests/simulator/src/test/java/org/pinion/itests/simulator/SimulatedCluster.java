@@ -180,7 +180,7 @@ public final class SimulatedCluster implements AutoCloseable {
         for (SimulatedPeer peer : peers) {
             peer.kill();
             try {
-                new JsonOfflineState().importFrom(peer.disk, new ByteArrayInputStream(text));
+                new JsonOfflineState().importFrom(peer.disk, new ByteArrayInputStream(text), privacy -> {});
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

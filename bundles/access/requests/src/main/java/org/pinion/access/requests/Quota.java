@@ -42,12 +42,7 @@ record Quota(long bytes, long pins, long unfinished) {
      */
     void check(String user, Usage used, Usage change) {
         if (pins != UNLIMITED && change.pins() > 0 && used.pins() + change.pins() > pins) {
-            throw exceeded(
-                    user,
-                    "pins",
-                    used.pins(),
-                    pins,
-                    used.pins() + " of " + pins + " allowed pins are used; unpin something");
+            throw exceeded(user, "pins", used.pins() + " of " + pins + " allowed pins are used; unpin something");
         }
         // Content of unknown size needs at least one byte.
         boolean grows = change.bytes() > 0 || change.unfinished() > 0;
@@ -62,8 +57,6 @@ record Quota(long bytes, long pins, long unfinished) {
             throw exceeded(
                     user,
                     "unfinished",
-                    used.unfinished(),
-                    unfinished,
                     used.unfinished() + " of " + unfinished
                             + " allowed pins are unfinished; wait for them or unpin some");
         }
@@ -84,8 +77,6 @@ record Quota(long bytes, long pins, long unfinished) {
             throw exceeded(
                     user,
                     "bytes",
-                    used,
-                    bytes,
                     used + " of " + bytes + " allowed bytes are used"
                             + (isKnown ? ", and the content needs at least " + more + " more" : "")
                             + "; unpin something");
@@ -102,8 +93,6 @@ record Quota(long bytes, long pins, long unfinished) {
             throw exceeded(
                     user,
                     "trash",
-                    trashBytes,
-                    bytes,
                     "what " + user + " has deleted or replaced takes " + ReportTexts.size(trashBytes)
                             + " in the trash, and the limit is " + ReportTexts.size(bytes)
                             + "; give it up for good with \"ipfs-cluster-ctl trash empty --user " + user
@@ -111,12 +100,10 @@ record Quota(long bytes, long pins, long unfinished) {
         }
     }
 
-    private static QuotaExceededException exceeded(String user, String resource, long used, long allowed, String text) {
+    private static QuotaExceededException exceeded(String user, String resource, String text) {
         return new QuotaExceededException(
                 "the quota of " + user + " is exceeded: " + text + ", or ask an administrator for a larger quota",
-                resource,
-                used,
-                allowed);
+                resource);
     }
 
     /** As the text {@code bytes,pins,unfinished}. */

@@ -239,11 +239,7 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
                                     .filter(request -> !request.holdsPin())
                                     .toList());
             if (!refused.isEmpty()) {
-                throw new QuotaExceededException(
-                        refused.get(0).refusal(),
-                        "bytes",
-                        quotas.storedBytes(caller.user()),
-                        quotas.of(caller.user()).bytes());
+                throw new QuotaExceededException(refused.get(0).refusal(), "bytes");
             }
         }
 

@@ -22,7 +22,7 @@ import org.pinion.api.common.EmbeddedNode;
 import org.pinion.api.common.KuboApiException;
 import org.pinion.json.PlainJson;
 import org.pinion.spi.config.GoDuration;
-import org.pinion.spi.ipfsnode.NodeBandwidth;
+import org.pinion.spi.ipfsnode.NodeNetwork;
 
 /** {@code stats/bw}: the traffic of the node's libp2p host. */
 final class BandwidthCommand {
@@ -63,26 +63,21 @@ final class BandwidthCommand {
     }
 
     private Map<String, @Nullable Object> totals(KuboCall call) {
-        if (!(node.network() instanceof NodeBandwidth bandwidth)) {
-            throw UnsupportedCommands.notSupported(
-                    "stats/bw", "this IPFS node does not count its traffic; see bitswap/stat");
-        }
-        List<NodeBandwidth.Usage> usages = bandwidth.bandwidth().entrySet().stream()
+        List<NodeNetwork.Usage> usages = node.network().bandwidth().entrySet().stream()
                 .filter(protocol -> !call.has("proto") || protocol.getKey().equals(call.option("proto", "")))
                 .map(Map.Entry::getValue)
                 .toList();
         return PlainJson.object(
-                "TotalIn",
-                        usages.stream().mapToLong(NodeBandwidth.Usage::inBytes).sum(),
+                "TotalIn", usages.stream().mapToLong(NodeNetwork.Usage::inBytes).sum(),
                 "TotalOut",
-                        usages.stream().mapToLong(NodeBandwidth.Usage::outBytes).sum(),
+                        usages.stream().mapToLong(NodeNetwork.Usage::outBytes).sum(),
                 "RateIn",
                         Math.round(usages.stream()
-                                .mapToDouble(NodeBandwidth.Usage::inRate)
+                                .mapToDouble(NodeNetwork.Usage::inRate)
                                 .sum()),
                 "RateOut",
                         Math.round(usages.stream()
-                                .mapToDouble(NodeBandwidth.Usage::outRate)
+                                .mapToDouble(NodeNetwork.Usage::outRate)
                                 .sum()));
     }
 }

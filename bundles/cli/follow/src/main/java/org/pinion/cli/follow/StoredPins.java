@@ -20,6 +20,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cli.launcher.StoppedPeer;
 import org.pinion.json.PlainJson;
+import org.pinion.spi.privacy.Privacy;
 
 /** The pins that a peer knows of which does not run. Takes them as lines of JSON; for any number of pins. */
 final class StoredPins extends OutputStream {
@@ -51,7 +52,7 @@ final class StoredPins extends OutputStream {
                 doing,
                 (state, store) -> {
                     try (OutputStream rows = new StoredPins(each)) {
-                        state.exportTo(store, rows);
+                        state.exportTo(store, rows, Privacy.PUBLIC);
                     }
                 });
     }

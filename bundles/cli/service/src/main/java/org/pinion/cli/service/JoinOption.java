@@ -23,10 +23,10 @@ import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.FolderLock;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.Surroundings;
+import org.pinion.spi.config.internal.ConfigFiles;
 import org.pinion.spi.config.internal.ConfigFiles.InitOptions;
 import org.pinion.spi.config.internal.ConfigFiles.InitResult;
 import org.pinion.spi.config.internal.InvitationRedeemer;
-import org.pinion.spi.config.internal.MemberFiles;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
@@ -80,7 +80,7 @@ final class JoinOption {
                 List.of(),
                 flags.force(),
                 flags.environment());
-        MemberFiles files = Providers.one(MemberFiles.class, provider -> true, "");
+        ConfigFiles files = Providers.one(ConfigFiles.class, provider -> true, "");
         InvitationRedeemer redeemer = Providers.one(InvitationRedeemer.class, provider -> true, "");
         // Taking the lock would create the folder, and a failure must leave none behind.
         FolderLock lock = Files.isDirectory(folder) ? FolderLock.take(folder, ServiceCommand.NAME) : null;

@@ -278,7 +278,7 @@ final class StateCommand {
                                 peers,
                                 source == null && !new RecordPolicies(store).isClean());
                         try (InputStream in = partial || !changes.isNone() ? pins(open(), changes) : open()) {
-                            state.importChecked(store, in, ofPins -> {
+                            state.importFrom(store, in, ofPins -> {
                                 privacy.checkImport(ofPins, "set cluster.private to true in service.json");
                                 saveOld.run();
                                 recovery.store().run();

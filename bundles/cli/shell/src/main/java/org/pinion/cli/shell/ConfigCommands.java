@@ -27,7 +27,6 @@ import org.pinion.client.catalogue.Command.Example;
 import org.pinion.client.catalogue.Source;
 import org.pinion.client.command.Option;
 import org.pinion.spi.cluster.internal.Components;
-import org.pinion.spi.config.internal.ConfigReset;
 import org.pinion.spi.config.internal.LiveConfig;
 import org.pinion.spi.consensus.internal.ConsensusSwap;
 
@@ -172,7 +171,7 @@ final class ConfigCommands {
     private static void reload(ShellCall call) throws IOException {
         call.print(TextRenderer.lines(
                 call.flag("discard")
-                        ? ConfigAudit.recorded(call, "ConfigReset", "", call.service(ConfigReset.class)::reset)
+                        ? ConfigAudit.recorded(call, "ConfigReset", "", call.service(LiveConfig.class)::reset)
                         : ConfigAudit.recorded(call, "ConfigReload", "", call.service(LiveConfig.class)::reload)));
     }
 

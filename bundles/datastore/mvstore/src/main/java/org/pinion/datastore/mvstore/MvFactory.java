@@ -16,6 +16,7 @@ package org.pinion.datastore.mvstore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.internal.Salvageable;
 
@@ -35,7 +36,7 @@ public final class MvFactory implements DatastoreFactory, Salvageable {
     }
 
     @Override
-    public List<String> salvage(Path folder, Map<String, Object> settings) {
+    public List<String> salvage(Path folder, Map<String, Object> settings, Consumer<String> progress) {
         return MvInspection.salvage(folder.resolve(name()));
     }
 }

@@ -54,11 +54,6 @@ public final class RocksFactory implements DatastoreFactory, NativeEngine, Salva
     }
 
     @Override
-    public List<String> salvage(Path folder, Map<String, Object> settings) {
-        return salvage(folder, settings, line -> {});
-    }
-
-    @Override
     public List<String> salvage(Path folder, Map<String, Object> settings, Consumer<String> progress) {
         Path store = folder.resolve(name());
         List<String> report = new ArrayList<>(RocksSalvage.run(store, Settings.of(settings)));

@@ -94,7 +94,6 @@ import org.pinion.spi.ipfsconnector.internal.SpaceRefusals;
 import org.pinion.spi.ipfsconnector.internal.StoredBlock;
 import org.pinion.spi.ipfsconnector.internal.UnavailableCopies;
 import org.pinion.spi.ipfsnode.LocalPins;
-import org.pinion.spi.ipfsnode.NodeBandwidth;
 import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.ipfsnode.NodeIntegrity;
 import org.pinion.spi.ipfsnode.NodeNetwork;
@@ -147,7 +146,6 @@ public final class EmbeddedIpfs
                 IpfsSwarm,
                 MemberLinks,
                 IpnsTransport,
-                NodeBandwidth,
                 NodeBlocks,
                 NodeIntegrity,
                 NodeNetwork,
@@ -614,7 +612,7 @@ public final class EmbeddedIpfs
     }
 
     @Override
-    public Map<String, NodeBandwidth.Usage> bandwidth() {
+    public Map<String, NodeNetwork.Usage> bandwidth() {
         return network.bandwidth();
     }
 }

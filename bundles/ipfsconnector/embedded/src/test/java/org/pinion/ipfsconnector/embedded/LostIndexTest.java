@@ -55,7 +55,7 @@ class LostIndexTest {
             });
         }
         Files.move(index, folder.resolve("lost"));
-        new RocksFactory().salvage(index, settings);
+        new RocksFactory().salvage(index, settings, line -> {});
 
         try (OpenDatastore store = new RocksFactory().open(index, settings);
                 TestNode node = new TestNode(new TestNetwork(), folder, Map.of(), store)) {
@@ -105,7 +105,7 @@ class LostIndexTest {
         for (Path log : DiskFaults.files(crashed, ".*\\d\\.log")) {
             Files.delete(log);
         }
-        assertThat(new RocksFactory().salvage(crashed, Map.of())).isNotEmpty();
+        assertThat(new RocksFactory().salvage(crashed, Map.of(), line -> {})).isNotEmpty();
 
         try (OpenDatastore store = new RocksFactory().open(crashed, Map.of());
                 TestNode node = new TestNode(new TestNetwork(), folder, Map.of(), store)) {

@@ -41,21 +41,4 @@ public record AccessKeyInfo(
 
         @DocumentField(value = "What to do, if the removal of a peer has voided its secret", optional = true) @Nullable
         String note)
-        implements Document {
-    /** A key whose secret works. */
-    public AccessKeyInfo(
-            String id,
-            String user,
-            String role,
-            List<String> buckets,
-            Instant created,
-            @Nullable String endsWith,
-            @Nullable Instant expires) {
-        this(id, user, role, buckets, created, endsWith, expires, null);
-    }
-
-    /** A key that an administrator has created. */
-    public AccessKeyInfo(String id, String user, String role, List<String> buckets, Instant created) {
-        this(id, user, role, buckets, created, null, null);
-    }
-}
+        implements Document {}

@@ -55,9 +55,4 @@ public record BucketInfo(
 
         @DocumentField(value = "The result of a change, for people", optional = true) @Nullable
         String message)
-        implements Document {
-    /** A bucket without its counts and grants. */
-    public BucketInfo(String name, String user, Instant created, int minCopies, int maxCopies) {
-        this(name, user, created, minCopies, maxCopies, null, null, null, null, null, null);
-    }
-}
+        implements Document {}

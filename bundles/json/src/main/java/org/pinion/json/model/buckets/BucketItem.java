@@ -32,9 +32,4 @@ public record BucketItem(
                 choices = {"read", "list", "read, list", "partly"})
         @Nullable
         String publicAccess)
-        implements Document {
-    /** One that is private. */
-    public BucketItem(String key, @Nullable Cid cid, @Nullable Long bytes, @Nullable Instant updated) {
-        this(key, cid, bytes, updated, null);
-    }
-}
+        implements Document {}

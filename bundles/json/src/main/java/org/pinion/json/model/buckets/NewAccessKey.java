@@ -35,9 +35,4 @@ public record NewAccessKey(
                 optional = true)
         @Nullable
         String authority)
-        implements Document {
-    /** A key without an endpoint. */
-    public NewAccessKey(String id, String secret, String message) {
-        this(id, secret, message, null, null);
-    }
-}
+        implements Document {}

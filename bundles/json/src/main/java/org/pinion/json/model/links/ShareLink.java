@@ -39,9 +39,4 @@ public record ShareLink(
 
         @DocumentField(value = "What to do, if the removal of a peer has voided its URL", optional = true) @Nullable
         String note)
-        implements Document {
-    /** A link whose URL works. */
-    public ShareLink(String id, String label, String user, Cid cid, String source, Instant created, Instant expires) {
-        this(id, label, user, cid, source, created, expires, null);
-    }
-}
+        implements Document {}

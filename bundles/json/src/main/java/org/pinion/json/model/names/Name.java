@@ -69,45 +69,4 @@ public record Name(
         @DocumentField(value = "The live site's URL for the caller, if this peer knows a gateway", optional = true)
         @Nullable
         String link)
-        implements Document {
-    /** A site without its domains and its link. */
-    public Name(
-            String name,
-            @Nullable Cid cid,
-            @Nullable Instant updated,
-            int kept,
-            @Nullable Integer keep,
-            @Nullable Cid pending,
-            String state,
-            @Nullable String path,
-            List<String> aliases,
-            @Nullable Long sequence,
-            @Nullable String ttl,
-            @Nullable Instant expires,
-            @Nullable String version,
-            boolean cleanUrls,
-            boolean notFoundPage,
-            boolean hidden,
-            @Nullable List<String> include) {
-        this(
-                name,
-                cid,
-                updated,
-                kept,
-                keep,
-                pending,
-                state,
-                path,
-                aliases,
-                sequence,
-                ttl,
-                expires,
-                version,
-                cleanUrls,
-                notFoundPage,
-                hidden,
-                include,
-                null,
-                null);
-    }
-}
+        implements Document {}

@@ -30,9 +30,4 @@ public record OidcIssuer(
     public OidcIssuer {
         others = others == null ? null : List.copyOf(others);
     }
-
-    /** The only issuer. */
-    public OidcIssuer(String issuer, boolean signIn) {
-        this(issuer, signIn, null);
-    }
 }

@@ -49,18 +49,6 @@ public record ClusterOverview(
         @Nullable
         Map<String, String> publicBuckets)
         implements Document {
-    /** That of a peer without buckets. */
-    public ClusterOverview(
-            List<OverviewMember> members,
-            long followers,
-            @Nullable Long usableBytes,
-            OverviewPins pins,
-            List<PeerJobs> jobs,
-            List<OverviewProblem> problems,
-            String message) {
-        this(members, followers, usableBytes, pins, jobs, problems, message, null);
-    }
-
     /** One member. Its space is in bytes, and absent if it reports none. */
     public record OverviewMember(
             PeerId peer,

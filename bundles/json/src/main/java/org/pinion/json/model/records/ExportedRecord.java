@@ -27,11 +27,6 @@ public record ExportedRecord(
         @DocumentField(format = "byte") String value,
         @DocumentField(optional = true) @Nullable String logPosition)
         implements Document {
-    /** A line without a position. */
-    public ExportedRecord(String table, String key, String value) {
-        this(table, key, value, null);
-    }
-
     /** The line of a saved record. */
     public static ExportedRecord of(SavedRecord saved) {
         ClusterRecord record = saved.record();

@@ -43,46 +43,4 @@ public record Quota(
                 optional = true)
         @Nullable
         Long trashBytes)
-        implements Document {
-    /** The same without the trash. */
-    public Quota(
-            String user,
-            boolean ownQuota,
-            long bytes,
-            long maxBytes,
-            long pins,
-            long maxPins,
-            long unfinished,
-            long maxUnfinished,
-            String message,
-            @Nullable Long objects,
-            @Nullable Long objectBytes) {
-        this(
-                user,
-                ownQuota,
-                bytes,
-                maxBytes,
-                pins,
-                maxPins,
-                unfinished,
-                maxUnfinished,
-                message,
-                objects,
-                objectBytes,
-                null);
-    }
-
-    /** The same without objects. */
-    public Quota(
-            String user,
-            boolean ownQuota,
-            long bytes,
-            long maxBytes,
-            long pins,
-            long maxPins,
-            long unfinished,
-            long maxUnfinished,
-            String message) {
-        this(user, ownQuota, bytes, maxBytes, pins, maxPins, unfinished, maxUnfinished, message, null, null);
-    }
-}
+        implements Document {}

@@ -36,10 +36,4 @@ public record TotalUsage(
 
         @DocumentField(value = "The sum of their lengths", optional = true) @Nullable
         Long objectBytes)
-        implements Document {
-    /** The same without objects. */
-    public TotalUsage(
-            long pins, long bytes, long replicatedBytes, long estimatedPins, long unknownPins, Instant countedAt) {
-        this(pins, bytes, replicatedBytes, estimatedPins, unknownPins, countedAt, null, null);
-    }
-}
+        implements Document {}

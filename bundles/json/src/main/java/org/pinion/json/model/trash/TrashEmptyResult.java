@@ -32,9 +32,4 @@ public record TrashEmptyResult(
         long copies,
         String message,
         @DocumentField(optional = true) @Nullable List<String> kept)
-        implements Document {
-    /** A line that names nothing as kept. */
-    public TrashEmptyResult(PeerId peer, String peername, String error, long pins, long copies, String message) {
-        this(peer, peername, error, pins, copies, message, null);
-    }
-}
+        implements Document {}

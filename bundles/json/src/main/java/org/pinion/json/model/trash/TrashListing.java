@@ -64,39 +64,7 @@ public record TrashListing(List<TrashedPin> pins, boolean more, List<TrashPeer> 
 
             @DocumentField(value = "When the claim began; a restore as of this time brings it back", optional = true)
             @Nullable
-            Instant beganAt) {
-        /** A pin that stands for no claim. */
-        public TrashedPin(
-                Cid cid,
-                String name,
-                boolean sharded,
-                String mode,
-                int replicationFactorMin,
-                int replicationFactorMax,
-                Map<String, String> metadata,
-                Instant unpinnedAt,
-                Instant keptUntil,
-                @Nullable Long bytes,
-                List<String> holders) {
-            this(
-                    cid,
-                    name,
-                    sharded,
-                    mode,
-                    replicationFactorMin,
-                    replicationFactorMax,
-                    metadata,
-                    unpinnedAt,
-                    keptUntil,
-                    bytes,
-                    holders,
-                    null,
-                    null,
-                    null,
-                    null,
-                    null);
-        }
-    }
+            Instant beganAt) {}
 
     /** A member, and whether it has a trash. If {@code error} is not empty, its trash is unknown. */
     public record TrashPeer(PeerId peer, String peername, String error, boolean supported, long retentionSeconds) {}

@@ -37,10 +37,4 @@ public record TrashRestoreResult(
                 choices = {"restore", "remove", "refuse", "summary"})
         @Nullable
         String action)
-        implements Document {
-    /** A line without an action. */
-    public TrashRestoreResult(
-            Cid cid, String name, boolean restored, List<String> holders, boolean expiryRemoved, String message) {
-        this(cid, name, restored, holders, expiryRemoved, message, null);
-    }
-}
+        implements Document {}

@@ -40,16 +40,4 @@ public record CallerIdentity(
         @DocumentField(value = "Whether the cluster keeps its content from the public IPFS network", optional = true)
         @Nullable
         Boolean privateCluster)
-        implements Document {
-    /** Without the cluster's privacy. */
-    public CallerIdentity(
-            String kind,
-            String user,
-            String role,
-            String credential,
-            boolean seesAllPins,
-            Map<String, String> attributes,
-            @Nullable List<String> may) {
-        this(kind, user, role, credential, seesAllPins, attributes, may, null);
-    }
-}
+        implements Document {}

@@ -25,9 +25,4 @@ public record RemovedUser(
 
         @DocumentField(value = "What the user kept before; absent if it could not be listed", optional = true) @Nullable
         List<KeptContent> kept)
-        implements Document {
-    /** The same without a list. */
-    public RemovedUser(String message, @Nullable String hint) {
-        this(message, hint, null);
-    }
-}
+        implements Document {}

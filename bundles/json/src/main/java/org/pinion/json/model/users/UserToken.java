@@ -42,19 +42,4 @@ public record UserToken(
         @DocumentField(value = "The ID of the token from which it is derived, and with which it ends", optional = true)
         @Nullable
         String parent)
-        implements Document {
-    /** A token that is not derived from another. */
-    public UserToken(
-            String id,
-            String name,
-            String user,
-            String role,
-            boolean allPins,
-            @Nullable String publish,
-            String state,
-            Instant created,
-            @Nullable Instant expires,
-            @Nullable Instant lastUsed) {
-        this(id, name, user, role, allPins, publish, state, created, expires, lastUsed, null);
-    }
-}
+        implements Document {}

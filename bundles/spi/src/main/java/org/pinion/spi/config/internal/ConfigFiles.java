@@ -35,6 +35,17 @@ public interface ConfigFiles {
     InitResult init(Path folder, InitOptions options) throws IOException;
 
     /**
+     * Checks the folder and the options, redeems the invitation, and writes the files of the invited peer. After a failure there is no new
+     * service.json. A new identity.json stays only if the invitation may be bound to it.
+     *
+     * @param options as for {@link #init(Path, InitOptions)}; the cluster decides the consensus, the secret and the peers, and also
+     *     the IPFS node if {@code ipfs} is empty
+     * @throws org.pinion.spi.ClusterException if the folder is in use, an option is wrong, or the invitation fails
+     */
+    InitResult init(Path folder, InitOptions options, String invitation, InvitationRedeemer redeemer)
+            throws IOException;
+
+    /**
      * Makes a service.json that only names where the configuration is fetched from, and an identity.json.
      *
      * @param url web address of a service.json
@@ -60,14 +71,6 @@ public interface ConfigFiles {
      *     nothing was heard from the address that the configuration comes from
      */
     List<Setting> settings(Path folder, Map<String, String> environment, Map<String, String> flags);
-
-    /**
-     * Reads and checks the files as the daemon would.
-     *
-     * @param environment the process environment, for {@code CLUSTER_*}
-     * @return every fault, one line each; empty = fine
-     */
-    List<String> check(Path folder, Map<String, String> environment) throws IOException;
 
     /**
      * Tells what keeps a peer from listening: other programs, other sections, the machine.
@@ -136,32 +139,6 @@ public interface ConfigFiles {
             listeners = List.copyOf(listeners);
             components = Map.copyOf(components);
             features = Set.copyOf(features);
-        }
-
-        /** A reading of a public peer. */
-        public Reading(
-                List<String> faults,
-                List<String> notes,
-                List<Listener> listeners,
-                Optional<Store> store,
-                Map<String, String> components,
-                Set<String> features) {
-            this(faults, notes, listeners, store, components, features, Privacy.PUBLIC);
-        }
-
-        /** A reading that says nothing of features. */
-        public Reading(
-                List<String> faults,
-                List<String> notes,
-                List<Listener> listeners,
-                Optional<Store> store,
-                Map<String, String> components) {
-            this(faults, notes, listeners, store, components, Set.of());
-        }
-
-        /** A reading that says nothing of components. */
-        public Reading(List<String> faults, List<String> notes, List<Listener> listeners, Optional<Store> store) {
-            this(faults, notes, listeners, store, Map.of());
         }
     }
 

@@ -15,7 +15,6 @@ package org.pinion.spi.config.internal;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import org.osgi.annotation.versioning.ProviderType;
@@ -38,9 +37,7 @@ public interface LiveConfig {
      * What should be the same on all peers of a cluster, and how it is here: keys as in {@link #keys}, values as JSON; nothing
      * secret.
      */
-    default SortedMap<String, String> shared() {
-        return Collections.emptySortedMap();
-    }
+    SortedMap<String, String> shared();
 
     /** Every key that can be set, as {@code section.key}, sorted; for completion. */
     List<String> keys();
@@ -58,13 +55,21 @@ public interface LiveConfig {
     String set(String key, String value);
 
     /**
-     * Reads service.json again and applies what was edited in it. Unsaved changes are kept; {@link ConfigReset} discards them.
+     * Reads service.json again and applies what was edited in it. Unsaved changes are kept; {@link #reset} discards them.
      *
      * @return what was changed and which unsaved changes were kept, one line each; empty = nothing differs
      * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} with all faults, or with the keys that have an unsaved
      *     change and were also edited in the file, one line each; nothing is changed then
      */
     List<String> reload();
+
+    /**
+     * Like {@link #reload}, but discards the changes that were not saved.
+     *
+     * @return what was changed, one line each; empty if nothing differs
+     * @throws org.pinion.spi.ClusterException {@code BAD_REQUEST} with all faults of the file; nothing is changed then
+     */
+    List<String> reset();
 
     /**
      * Writes what runs to service.json; keys that nobody knows are kept, the old file stays beside it as a copy.

@@ -24,7 +24,7 @@ import org.pinion.ipld.multiformats.PeerId;
 @FunctionalInterface
 public interface MemberTemplates {
     /**
-     * Creates the JSON document from which {@link MemberFiles} writes a peer's files. It contains the cluster secret.
+     * Creates the JSON document from which {@link ConfigFiles} writes a peer's files. It contains the cluster secret.
      *
      * @param trust changes to the configured list of trusted peers: true adds a peer and false removes it
      * @param peers the members' addresses, each with its peer ID; those of this peer first

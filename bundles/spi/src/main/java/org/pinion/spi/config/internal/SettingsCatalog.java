@@ -23,9 +23,7 @@ public interface SettingsCatalog {
     List<String> sections();
 
     /** Returns what a section does, in whole sentences; empty if it has no schema or no description. */
-    default String description(String section) {
-        return "";
-    }
+    String description(String section);
 
     /**
      * Describes the keys of a section in the order of its schema.

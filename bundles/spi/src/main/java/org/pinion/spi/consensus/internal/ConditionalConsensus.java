@@ -38,9 +38,7 @@ public interface ConditionalConsensus {
     CompletionStage<Boolean> write(PinWrite write);
 
     /** As {@link #write(PinWrite)}, but may write inline. */
-    default CompletionStage<Boolean> write(PinWrite write, InlinePermit permit) {
-        return write(write);
-    }
+    CompletionStage<Boolean> write(PinWrite write, InlinePermit permit);
 
     /** False while this peer knows that it lacks changes of the pin set. Never blocks. */
     boolean isCaughtUp();

@@ -32,13 +32,9 @@ public interface Salvageable {
      *
      * @param folder as for {@link DatastoreFactory#open}
      * @param settings the section's keys
+     * @param progress receives a line for people now and then, on the calling thread
      * @return one line for people about each loss and each step; empty if the store is intact
      * @throws org.pinion.spi.ClusterException with code {@code STORAGE} if the store is in use or the disk is too full
      */
-    List<String> salvage(Path folder, Map<String, Object> settings);
-
-    /** As {@link #salvage(Path, Map)}; {@code progress} receives a line for people now and then, on the calling thread. */
-    default List<String> salvage(Path folder, Map<String, Object> settings, Consumer<String> progress) {
-        return salvage(folder, settings);
-    }
+    List<String> salvage(Path folder, Map<String, Object> settings, Consumer<String> progress);
 }

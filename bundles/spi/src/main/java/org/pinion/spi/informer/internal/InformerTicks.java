@@ -14,53 +14,27 @@
 package org.pinion.spi.informer.internal;
 
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.pinion.spi.part.Part;
 
 /** Counts what changes an IPFS node's store; every n-th makes the informers measure. Any thread. */
 public final class InformerTicks {
     private volatile long interval;
     private final AtomicLong count = new AtomicLong();
-    private final AtomicReference<@Nullable InformerTrigger> trigger = new AtomicReference<>();
-
-    /**
-     * Counts from nothing.
-     *
-     * @param interval n; 0 = never
-     */
-    public InformerTicks(long interval) {
-        this.interval = interval;
-    }
+    private final Part<InformerTrigger> trigger;
 
     /**
      * Counts from nothing, and asks whatever lets the informers measure at that time.
      *
      * @param interval n; 0 = never
      */
-    public InformerTicks(long interval, Part<InformerTrigger> part) {
-        this(interval);
-        trigger.set(() -> {
-            InformerTrigger there = part.now();
-            if (there != null) {
-                there.measureSoon();
-            }
-        });
+    public InformerTicks(long interval, Part<InformerTrigger> trigger) {
+        this.interval = interval;
+        this.trigger = trigger;
     }
 
     /** Counts to another number from now on; 0 = never. */
     public void every(long changed) {
         interval = changed;
-    }
-
-    /** There is something to trigger. */
-    public void set(InformerTrigger came) {
-        trigger.set(came);
-    }
-
-    /** It is gone. */
-    public void unset(InformerTrigger gone) {
-        trigger.compareAndSet(gone, null);
     }
 
     /** A pin begins or ends, a stream of blocks or a collection is over. */
@@ -69,7 +43,7 @@ public final class InformerTicks {
         if (every == 0 || count.incrementAndGet() % every != 0) {
             return;
         }
-        InformerTrigger there = trigger.get();
+        InformerTrigger there = trigger.now();
         if (there != null) {
             there.measureSoon();
         }

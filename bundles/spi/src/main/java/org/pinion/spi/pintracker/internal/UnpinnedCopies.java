@@ -21,7 +21,6 @@ import org.pinion.spi.Pin;
 
 /** Implemented by a tracker that keeps the copies that {@link UnpinRetention} retains. Their status is {@code unpinned}. */
 @ConsumerType
-@FunctionalInterface
 public interface UnpinnedCopies {
     /**
      * Unpins copies that are no longer retained. A CID that is in the pin set again, or is still retained, is left alone. The
@@ -37,7 +36,5 @@ public interface UnpinnedCopies {
      * Like {@link #release} for pins as they were before their removal. Their allocations let the tracker find the copies that it has
      * forgotten because the pin set was replaced.
      */
-    default CompletionStage<Integer> releasePins(List<Pin> removed) {
-        return release(removed.stream().map(Pin::cid).toList());
-    }
+    CompletionStage<Integer> releasePins(List<Pin> removed);
 }

@@ -16,11 +16,8 @@ package org.pinion.spi.state.internal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ConsumerType;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.internal.OfflineConsensus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.privacy.Privacy;
@@ -28,38 +25,19 @@ import org.pinion.spi.privacy.Privacy;
 /** Export, import and cleanup of a pin set while the peer is down; found by {@code ServiceLoader}. */
 @ConsumerType
 public interface OfflineState {
-    /** Writes every pin as one line of JSON; returns how many. */
-    long exportTo(Datastore store, OutputStream out) throws IOException;
-
-    /** The same for pins that only some may get. An implementation that cannot record that refuses with {@code NOT_SUPPORTED}. */
-    default long exportTo(Datastore store, OutputStream out, Privacy privacy) throws IOException {
-        if (!privacy.equals(Privacy.PUBLIC)) {
-            throw new ClusterException(ErrorCode.NOT_SUPPORTED, getClass().getName() + " cannot mark pins as private");
-        }
-        return exportTo(store, out);
-    }
+    /** Writes every pin as one line of JSON, marked with who may get its content; returns how many. */
+    long exportTo(Datastore store, OutputStream out, Privacy privacy) throws IOException;
 
     /** Whether an interrupted import has left only a part of its pins, which cannot be exported. */
-    default boolean isHalfImported(Datastore store) {
-        return false;
-    }
-
-    /** Replaces the pin set by the lines of {@code in}; returns how many. All or nothing: a bad line changes nothing. */
-    long importFrom(Datastore store, InputStream in) throws IOException;
+    boolean isHalfImported(Datastore store);
 
     /**
-     * As {@link #importFrom(Datastore, InputStream)}, with a step that runs while the old pin set is still there, if possible
-     * only after the input was found valid. If the step throws, nothing is imported.
+     * Replaces the pin set by the lines of {@code in}; returns how many. All or nothing: a bad line changes nothing.
+     *
+     * @param beforeReplacing is told who may get the content of the new pins, after the input was found valid and while the old pin set
+     *     is still there. If it throws, nothing is imported
      */
-    default long importFrom(Datastore store, InputStream in, Runnable beforeReplacing) throws IOException {
-        beforeReplacing.run();
-        return importFrom(store, in);
-    }
-
-    /** As {@link #importFrom(Datastore, InputStream, Runnable)}, and the step is told who may get the content of the new pins. */
-    default long importChecked(Datastore store, InputStream in, Consumer<Privacy> beforeReplacing) throws IOException {
-        return importFrom(store, in, () -> beforeReplacing.accept(Privacy.PUBLIC));
-    }
+    long importFrom(Datastore store, InputStream in, Consumer<Privacy> beforeReplacing) throws IOException;
 
     /**
      * Removes the pin set and everything that consensus components keep: what each {@link OfflineConsensus} forgets, and
@@ -70,11 +48,5 @@ public interface OfflineState {
     void clean(Datastore store);
 
     /** As {@link #clean}, but keeps the cluster records, as an import does. */
-    default void cleanPins(Datastore store) {
-        try {
-            importFrom(store, InputStream.nullInputStream());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+    void cleanPins(Datastore store);
 }

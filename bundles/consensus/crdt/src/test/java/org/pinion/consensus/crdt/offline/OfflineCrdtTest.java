@@ -30,6 +30,7 @@ import org.pinion.datastore.rocksdb.RocksFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.internal.OfflineState;
 import org.pinion.state.JsonOfflineState;
 
@@ -62,7 +63,7 @@ class OfflineCrdtTest {
         pinsAndStops("new", 1);
         byte[] lines = export("new");
         try (OpenDatastore store = new RocksFactory().open(folder.resolve("old"), Map.of())) {
-            offline.importFrom(store, new ByteArrayInputStream(lines));
+            offline.importFrom(store, new ByteArrayInputStream(lines), privacy -> {});
         }
 
         try (MemoryNetwork network = new MemoryNetwork();
@@ -85,7 +86,7 @@ class OfflineCrdtTest {
     private byte[] export(String name) throws IOException {
         try (OpenDatastore store = new RocksFactory().open(folder.resolve(name), Map.of())) {
             ByteArrayOutputStream out = new ByteArrayOutputStream();
-            offline.exportTo(store, out);
+            offline.exportTo(store, out, Privacy.PUBLIC);
             assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"name\":\"n0\"");
             return out.toByteArray();
         }

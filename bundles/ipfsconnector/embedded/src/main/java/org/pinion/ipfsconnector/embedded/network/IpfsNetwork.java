@@ -69,7 +69,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.Reach;
 import org.pinion.spi.ipfsconnector.internal.MemberLinks;
-import org.pinion.spi.ipfsnode.NodeBandwidth;
+import org.pinion.spi.ipfsnode.NodeNetwork;
 import org.pinion.spi.ipfsnode.NodeNetwork.Link;
 import org.pinion.spi.ipfsnode.NodeNetwork.Traffic;
 import org.pinion.toolkit.text.ReportTexts;
@@ -418,17 +418,16 @@ public final class IpfsNetwork implements AutoCloseable {
                 stats.bytesReceived(),
                 stats.blocksSent(),
                 stats.bytesSent(),
-                stats.duplicateBlocks(),
-                stats.wants());
+                stats.duplicateBlocks());
     }
 
     /** The bytes transferred on streams, by protocol. */
-    public Map<String, NodeBandwidth.Usage> bandwidth() {
-        Map<String, NodeBandwidth.Usage> usage = new TreeMap<>();
+    public Map<String, NodeNetwork.Usage> bandwidth() {
+        Map<String, NodeNetwork.Usage> usage = new TreeMap<>();
         host.traffic()
                 .forEach((protocol, bytes) -> usage.put(
                         protocol,
-                        new NodeBandwidth.Usage(bytes.inBytes(), bytes.outBytes(), bytes.inRate(), bytes.outRate())));
+                        new NodeNetwork.Usage(bytes.inBytes(), bytes.outBytes(), bytes.inRate(), bytes.outRate())));
         return usage;
     }
 

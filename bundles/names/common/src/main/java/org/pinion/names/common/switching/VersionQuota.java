@@ -67,9 +67,7 @@ public final class VersionQuota {
                         "the quota of " + user + " is exceeded: " + usedBytes + " of " + allowedBytes
                                 + " allowed bytes are used, and the version needs at least " + bytes
                                 + " more; " + remedy + ", or ask an administrator for a larger quota",
-                        "bytes",
-                        usedBytes,
-                        allowedBytes);
+                        "bytes");
             }
         }
     }
