@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -156,8 +157,8 @@ final class JobEndpoints implements EndpointProvider {
                         .map(job -> row(peer, job)))
                 .sorted(Comparator.comparing(row -> row.get(0)))
                 .toList();
-        List<String> lines =
-                ReportTexts.table(List.of("JOB", "PEER", "STATE", "LAST RUN", "PROGRESS", "LAST ERROR"), rows.stream());
+        List<String> lines = new ArrayList<>(ReportTexts.table(
+                List.of("JOB", "PEER", "STATE", "LAST RUN", "PROGRESS", "LAST ERROR"), rows.stream()));
         int hidden = peers.stream().mapToInt(peer -> peer.jobs().size()).sum() - rows.size();
         if (hidden > 0) {
             lines.add("--all lists " + hidden + " more that are idle or left to another peer.");
