@@ -49,6 +49,8 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsnode.NodeBlocks.Keep;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.internal.ManagedJob;
 
 /**
  * Random operations on overlapping DAGs, also in the middle of the mark phase, against a model of what must stay. A
@@ -132,6 +134,30 @@ class GcModelTest {
         node.ipfs.connect(source.ipfs.id().join().addresses()).join();
         // The first call opens the repository, and a disturbance during that would wait for itself.
         node.ipfs.contains(all.get(0).cid());
+        awaitIndexer();
+    }
+
+    /** The indexer's thread holds the blocks of the pin that it lists, also once that is removed, which the model does not know. */
+    private void awaitIndexer() {
+        ManagedJob indexer = new Parts(node.services.context())
+                .all(ManagedJob.class, () -> {}).stream()
+                        .filter(job -> job.name().equals("ipfs.index"))
+                        .findFirst()
+                        .orElseThrow();
+        Await.until(
+                "every pin is indexed",
+                Duration.ofSeconds(30),
+                () -> hasRows('y') || indexer.state().state().equals("running")
+                        ? indexer.state().toString()
+                        : "",
+                () -> "pins: " + pins);
+    }
+
+    /** Whether the node's index has rows of a kind: {@code t} for subtrees, {@code y} for pins without a list. */
+    private boolean hasRows(char kind) {
+        return !store.scan(Space.NODE, new byte[] {'m', (byte) kind}, new byte[] {'m', (byte) (kind + 1)})
+                .take(1)
+                .isEmpty();
     }
 
     @AfterEach
@@ -176,23 +202,13 @@ class GcModelTest {
                 default -> change();
             }
             assertThat(stored()).as("step %d", step).containsAll(live());
-            sawSubtrees |= !store.scan(Space.NODE, new byte[] {'m', 't'}, new byte[] {'m', 'u'})
-                    .take(1)
-                    .isEmpty();
+            sawSubtrees |= hasRows('t');
         }
     }
 
-    /** After a restart, the indexer may hold the blocks of a pin for a moment, also when that has just been removed. */
     private void collectAll(int step) {
-        Await.until(
-                "only the live blocks at step " + step,
-                Duration.ofSeconds(10),
-                () -> {
-                    node.collect();
-                    assertThat(stored()).as("step %d", step).containsAll(live());
-                    return stored().equals(live()) ? "" : "stored: " + stored();
-                },
-                () -> "live: " + live());
+        node.collect();
+        assertThat(stored()).as("step %d", step).isEqualTo(live());
     }
 
     @Test
@@ -283,7 +299,7 @@ class GcModelTest {
         pin(root, true);
     }
 
-    /** Changes the rows as an earlier release would, which tells this one nothing. */
+    /** Changes the rows while the node is stopped, and leaves the new pin without a list of its blocks. */
     private void changeWhileStopped(Cid root) {
         restart(() -> {
             PinStore records = new PinStore(store);

@@ -30,7 +30,7 @@ import org.pinion.ipld.multiformats.Varint;
  * @param peer whose addresses they are
  * @param seq grows with every new record; Unix nanoseconds
  * @param addresses without {@code /p2p}
- * @spec https://github.com/libp2p/specs/blob/master/RFC/0003-routing-records.md
+ * @spec https://github.com/libp2p/specs/blob/master/RFC/0003-routing-records.md libp2p RFC 0003, peer routing records
  */
 public record PeerRecord(PeerId peer, long seq, List<Multiaddr> addresses) {
     private static final byte[] DOMAIN = "libp2p-peer-record".getBytes(StandardCharsets.US_ASCII);
