@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
 
@@ -202,6 +203,7 @@ class HttpConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void stopsWaitingAtTheTimeout() {
         try (ClusterClient client = answering(OK + "Content-Length: 100\r\n\r\n{", true)) {
             assertThatThrownBy(client::version)

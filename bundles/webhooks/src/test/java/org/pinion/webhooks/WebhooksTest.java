@@ -92,6 +92,7 @@ class WebhooksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void aWebhookEndsWithTheRevocationOrTheExpiryOfItsCreator(boolean expires) {
         WebhookCluster cluster = new WebhookCluster(1, LONG, folder);
         opened.push(cluster);

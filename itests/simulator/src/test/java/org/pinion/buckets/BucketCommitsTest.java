@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -151,6 +152,7 @@ class BucketCommitsTest {
     }
 
     @Test
+    @Tag("slow")
     void aWriteThatOnlyAnAbsentPeerHasLosesNeitherVersion() {
         start(SimulatedCluster.Mode.CRDT);
         SimulatedCluster cluster = buckets.cluster;

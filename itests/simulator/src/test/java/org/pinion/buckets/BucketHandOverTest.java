@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,6 +49,7 @@ class BucketHandOverTest {
 
     @ParameterizedTest
     @EnumSource(SimulatedCluster.Mode.class)
+    @Tag("slow")
     void aRepetitionCompletesAHandoverThatCrashedAtAnyWrite(SimulatedCluster.Mode mode) {
         int writes = 0;
         while (crashesAfter(mode, writes)) {

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +77,7 @@ class BucketImportTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT,false", "CRDT,true", "RAFT,false", "RAFT,true"})
+    @Tag("slow")
     void aKeyWhoseContentWasCollectedStaysDeleted(SimulatedCluster.Mode mode, boolean withRecords) throws IOException {
         start(mode);
         buckets.put(0, "collected", 1);
@@ -165,6 +167,7 @@ class BucketImportTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT,false", "CRDT,true", "RAFT,false", "RAFT,true"})
+    @Tag("slow")
     void noKeyReturnsIntoTheBucketOfAnotherUser(SimulatedCluster.Mode mode, boolean withRecords) throws IOException {
         start(mode);
         buckets.put(0, "a", 1);
@@ -185,6 +188,7 @@ class BucketImportTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CRDT", "RAFT"})
+    @Tag("slow")
     void inANewClusterAKeyReturnsOnceItsContentIsThere(SimulatedCluster.Mode mode) throws IOException {
         start(mode);
         buckets.put(0, "lost", 1);
@@ -208,6 +212,7 @@ class BucketImportTest {
     }
 
     @Test
+    @Tag("slow")
     void anImportNamesAListedKeyWhoseContentIsGone() throws IOException {
         start(SimulatedCluster.Mode.CRDT);
         buckets.put(0, "a", 1);
@@ -224,6 +229,7 @@ class BucketImportTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT,false", "CRDT,true", "RAFT,false", "RAFT,true"})
+    @Tag("slow")
     void aKeyWithOneCopyReturnsAndIsNamedUntilItHasTwo(SimulatedCluster.Mode mode, boolean withRecords)
             throws IOException {
         start(mode);

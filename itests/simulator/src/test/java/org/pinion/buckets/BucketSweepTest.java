@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.buckets.api.OpenBucket;
 import org.pinion.buckets.api.Precondition;
@@ -70,6 +71,7 @@ class BucketSweepTest {
     }
 
     @Test
+    @Tag("slow")
     void neitherTimeNorAStartNorARequestScansTheObjects() {
         fill();
         cluster.peer(0).operator().call("SetQuota", "user=ada", "bytes=1GB");
@@ -95,6 +97,7 @@ class BucketSweepTest {
     }
 
     @Test
+    @Tag("slow")
     void aChangeOfCopiesReviewsOnlyThatBucket() {
         fill();
         buckets.buckets(0).create(BucketCluster.ADA, "other");
@@ -118,6 +121,7 @@ class BucketSweepTest {
     }
 
     @Test
+    @Tag("slow")
     void anEndGoesAfterThirtyDaysAndLeavesNoTask() {
         buckets.put(0, "a", 1);
         buckets.put(1, "a", 2);
@@ -154,6 +158,7 @@ class BucketSweepTest {
     }
 
     @Test
+    @Tag("slow")
     void anOwnerWithoutAVersionEndsAfterAnHourThatNoClockCanShorten() {
         leaveOrphan(1);
         cluster.settle();
@@ -168,6 +173,7 @@ class BucketSweepTest {
     }
 
     @Test
+    @Tag("slow")
     void aPeerWithoutAUsablePlaceScansOnceAndFindsItsTasks() {
         fill();
         buckets.open(0).remove(List.of("old1"));

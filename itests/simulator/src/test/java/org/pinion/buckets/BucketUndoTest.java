@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,6 +50,7 @@ import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 
 /** The trash lists, restores and erases objects by their keys. */
+@Tag("slow")
 class BucketUndoTest {
     private static final Caller BOB = Caller.user("bob", Role.OWN, "key");
 

@@ -257,6 +257,7 @@ class BucketWritesTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT,true,1", "RAFT,true,1", "CRDT,true,70", "CRDT,false,1", "RAFT,false,1"})
+    @Tag("slow")
     void anObjectThatIsDeletedBeforeItsLostPinIsWrittenReachesTheTrash(Mode mode, boolean crashes, int minutes) {
         start(mode, 3);
         cluster.peer(0).operator().lines("SetPolicy", "key=maintenance.trash.retention", "value=24h");
@@ -368,6 +369,7 @@ class BucketWritesTest {
     /** Each write loses one peer, a little later than the write before it, until the crashes have passed all steps. */
     @ParameterizedTest
     @CsvSource({"CRDT,0", "CRDT,1", "CRDT,2", "RAFT,0", "RAFT,1", "RAFT,2"})
+    @Tag("slow")
     void aCrashBetweenAnyTwoStepsLosesNoAcknowledgedCopyAndLeavesNothingElse(Mode mode, int victim) {
         start(mode, 3);
         List<Integer> acknowledged = new ArrayList<>();

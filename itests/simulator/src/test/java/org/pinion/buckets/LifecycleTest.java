@@ -83,6 +83,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void objectsExpireByPrefixTagSizeAndDate(Mode mode) {
         start(mode);
         buckets.put(0, "logs/before", 1);
@@ -118,6 +119,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT,true", "RAFT,false"})
+    @Tag("slow")
     void itsUserRestoresAnExpiredObjectWhichThenAgesAnew(Mode mode, boolean byDate) {
         Instant date = Instant.parse("2026-01-03T00:00:00Z");
         start(mode, byDate ? new LifecycleRule("all", true, "", Map.of(), -1, -1, 0, date, 0) : afterDays("", 1));
@@ -139,6 +141,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void aRuleAbortsUploadsAndReleasesTheirParts(Mode mode) {
         start(mode);
         for (String key : List.of("tmp/a", "other")) {
@@ -159,6 +162,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT,30", "CRDT,-30", "RAFT,30", "RAFT,-30"})
+    @Tag("slow")
     void oneWrongClockNeitherAdvancesNorDelaysAnExpiry(Mode mode, int days) {
         start(mode, afterDays("", 1));
         cluster.peer(2).clockOffset = Duration.ofDays(days);
@@ -175,6 +179,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void anObjectFromAPeerWithASlowClockIsNotOld(Mode mode) {
         start(mode, afterDays("", 1));
         cluster.peer(2).clockOffset = Duration.ofDays(-30);
@@ -202,6 +207,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void aVersionThatIsWrittenDuringTheExpirySurvives(Mode mode) {
         start(mode, afterDays("", 1));
         buckets.put(0, "a", 1);
@@ -235,6 +241,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void aPeerThatHasMissedTheRemovalOfARuleEndsNothing(Mode mode) {
         start(mode, afterDays("", 1));
         IntStream.rangeClosed(1, 6).forEach(number -> buckets.put(0, "key" + number, number));
@@ -267,6 +274,7 @@ class LifecycleTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void objectsExpireWhileOnePeerIsOfflineAndTheOthersAreFull(Mode mode) {
         start(mode, afterDays("", 100));
         IntStream.rangeClosed(1, 6).forEach(number -> buckets.put(0, "key" + number, number));
@@ -283,6 +291,7 @@ class LifecycleTest {
     }
 
     @Test
+    @Tag("slow")
     void theRulesCostOneScanOfTheirPrefixesAndThenWhatExpires() {
         start(Mode.CRDT);
         // The folders differ in content, because the trash's quota looks up a live owner of the content that has ended.

@@ -102,6 +102,7 @@ class LongRetentionTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT, 45, 35", "RAFT, 45, 35", "CRDT, 365, 364"})
+    @Tag("slow")
     void everythingReturnsLateInALongRetentionAndIsForgottenAfterIt(
             SimulatedCluster.Mode mode, int retention, int days) {
         start(mode, 3);
@@ -116,6 +117,7 @@ class LongRetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void theLongestRetentionCountsWhileItsMemberIsOffline() {
         start(SimulatedCluster.Mode.CRDT, 3);
         cluster.section("maintenance.trash").put("retention", "1080h");
@@ -135,6 +137,7 @@ class LongRetentionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("slow")
     void clocksThatAreAheadForAWhileRemoveNothing(int peers) {
         start(SimulatedCluster.Mode.CRDT, peers);
         loseOneOfEachKind();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -78,6 +79,7 @@ class ObjectChangesTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT,30", "CRDT,-30", "RAFT,30"})
+    @Tag("slow")
     void tagsDoNotBeatAConcurrentWrite(Mode mode, int minutesAhead) {
         start(mode);
         cluster.peer(0).clockOffset = Duration.ofMinutes(minutesAhead);

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +62,7 @@ import org.pinion.state.SimulatedBackup;
 import org.pinion.toolkit.claim.Claims;
 
 /** Anybody reads what has been opened, and nothing else. */
+@Tag("slow")
 class PublicBucketsTest {
     private static final List<PublicGrant> MEDIA = List.of(new PublicGrant("media/", true, false, Origin.POLICY));
     private static final List<PublicGrant> ALL = List.of(new PublicGrant("", true, true, Origin.POLICY));

@@ -25,6 +25,7 @@ class RandomRestoreTest {
     private static final long END_OF_QUICK = Math.min(FIRST + 2, END);
 
     @Test
+    @Tag("slow")
     void aRestoreToAnyTimeEqualsAPlainMapAndCanBeUndone() {
         SeedRange.check(LongStream.range(FIRST, END_OF_QUICK), RandomRestoreRun::run);
     }

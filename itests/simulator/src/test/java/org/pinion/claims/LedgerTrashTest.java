@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.toolkit.internal.UserTrash;
@@ -26,6 +27,7 @@ class LedgerTrashTest extends NotesFixture {
     private static final int COPIES = 60;
 
     @Test
+    @Tag("slow")
     void endingManyClaimsOfOneContentReadsAFewRowsForEach() {
         start(SimulatedCluster.Mode.CRDT);
         IntStream.range(0, COPIES).forEach(copy -> write("copy-" + copy, 1));

@@ -71,6 +71,7 @@ import org.pinion.toolkit.internal.Deployments;
 import org.pinion.toolkit.internal.InformerMetrics;
 
 /** Rollouts through failures, absences and removals. The records, jobs and pins are real, and the deploy folders simulated. */
+@Tag("slow")
 class PluginRolloutTest {
     private static final Caller ADMIN = Caller.user("ada", Role.ADMIN, "token ada");
     private static final Duration A_WHILE = Duration.ofSeconds(90);
@@ -348,7 +349,6 @@ class PluginRolloutTest {
     }
 
     /** One of the three is the coordinator. */
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void aPluginThatEndsAProcessGoesNoFurther(int victim) {

@@ -133,6 +133,7 @@ class ClusterHealthTest {
     }
 
     @Test
+    @Tag("slow")
     void aMemberStaysAwayAfterARestartAndBeyondADay() {
         Fakes before = new Fakes();
         Pings.underCrdt(before);

@@ -34,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -190,6 +191,7 @@ class OutboundHttpTest {
     }
 
     @Test
+    @Tag("slow")
     void theDeadlineAndClosingEndAnUnfinishedHead() throws IOException {
         OutboundRequest.Limits brief =
                 new OutboundRequest.Limits(LIMITS.connect(), LIMITS.idle(), Duration.ofSeconds(2), 5);

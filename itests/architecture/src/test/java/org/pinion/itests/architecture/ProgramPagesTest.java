@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.cli.ctl.Ctl;
 import org.pinion.client.catalogue.Command;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The commands and options of the three programs in the manual, which {@code ./pinion pages} writes. */
+@Tag("slow")
 class ProgramPagesTest {
     @Test
     void ctlHasEveryCommandUnderItsTask() throws IOException {

@@ -19,12 +19,14 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.GeneratedSection;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.endpoint.Endpoint;
 
 /** The table of REST routes in the manual, which {@code ./pinion pages} writes. {@code RoleMatrixTest} tries its roles on a peer. */
+@Tag("slow")
 class RoutesPageTest {
     private static final String NEEDS_THE_NAME = "manage; {declared} with access to the name";
     private static final String CHANGES_A_NAME = "manage; {declared} with a token for the name; own with self-service";

@@ -15,6 +15,7 @@ package org.pinion.itests.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.config.discovery.JarSchemas;
 import org.pinion.config.schema.Schema;
@@ -22,6 +23,7 @@ import org.pinion.config.view.SettingsTable;
 import org.pinion.itests.testkit.GeneratedSection;
 
 /** The settings reference is generated from the schemas of all bundles; {@code -Dpinion.pages.write=true} rewrites it. */
+@Tag("slow")
 class SettingsPageTest {
     private final Schema schema = JarSchemas.of(Bundles.ROOT);
 

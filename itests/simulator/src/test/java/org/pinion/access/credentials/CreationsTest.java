@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -96,6 +97,7 @@ class CreationsTest {
 
     @ParameterizedTest
     @EnumSource(SimulatedCluster.Mode.class)
+    @Tag("slow")
     void aRevocationEndsAndNamesThemAndLeavesTheOperatorsCreations(SimulatedCluster.Mode mode) {
         start(mode, "9999h");
         Kind.Issued operators = Kind.TOKEN.issue(peers.peer(0));
@@ -111,6 +113,7 @@ class CreationsTest {
     }
 
     @Test
+    @Tag("slow")
     void theyExpireWithTheFirstToken() {
         start(SimulatedCluster.Mode.CRDT, "2m");
 
@@ -129,6 +132,7 @@ class CreationsTest {
     }
 
     @Test
+    @Tag("slow")
     void theLastAdministratorIsNotLockedOutButCanRevokeOnlyTheCreator() {
         start(SimulatedCluster.Mode.CRDT, "9999h");
 
@@ -148,6 +152,7 @@ class CreationsTest {
     }
 
     @Test
+    @Tag("slow")
     void whatASessionOfAnotherIssuerCreatesEndsWithItsUser() {
         start(SimulatedCluster.Mode.CRDT, "9999h");
         createOneOfEach(peers.peer(0).as(Caller.user("oidc:eve", Role.ADMIN, "oidc")));

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.access.credentials.Kind.Issued;
@@ -31,6 +32,7 @@ class LaggingPeerTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aStoredCredentialNeedsNoBarrier(Kind kind) {
         Issued issued = kind.issue(peers.peer(0));
         peers.pause();
@@ -46,6 +48,7 @@ class LaggingPeerTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aFullPeerReadsACredentialThatItCannotStoreFromTheOthers(Kind kind) {
         kind.issue(peers.peer(0));
         peers.pause();

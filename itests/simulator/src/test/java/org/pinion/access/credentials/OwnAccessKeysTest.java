@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.api.s3.SimulatedKeys;
 import org.pinion.buckets.api.Buckets;
@@ -35,6 +36,7 @@ import org.pinion.spi.http.Exchange;
 import org.pinion.toolkit.internal.SelfService;
 
 /** Users who are not administrators manage their own access keys, within the rights and the life of their token. */
+@Tag("slow")
 class OwnAccessKeysTest {
     private static final Exchange.Request REQUEST =
             new Exchange.Request("GET", "/", Map.of(), Map.of(), Map.of(), "/", "127.0.0.1");

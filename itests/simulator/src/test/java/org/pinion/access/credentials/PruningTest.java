@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.access.credentials.Kind.Issued;
 import org.pinion.itests.simulator.SimulatedCluster;
@@ -76,6 +77,7 @@ class PruningTest {
     }
 
     @Test
+    @Tag("slow")
     void noRowIsReadWhileNoneIsDue() {
         Kind.LINK.issue(peer);
         peers.pause();

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.access.credentials.Kind.Issued;
@@ -55,6 +56,7 @@ class RevocationStandsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void itSurvivesARestore(Kind kind) throws IOException {
         Issued issued = issueInNewCluster(kind, Mode.RAFT, 2);
         String backup = SimulatedImport.export(peers.peer(0));
@@ -68,6 +70,7 @@ class RevocationStandsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void itSurvivesTheForcedRemovalOfThePeerThatWroteIt(Kind kind) {
         Issued issued = issueInNewCluster(kind, Mode.CRDT, 3);
         peers.peer(0).kill();
@@ -88,6 +91,7 @@ class RevocationStandsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void aPeerWithAnOldDiskNeverServesIt(Kind kind) {
         Issued issued = issueInNewCluster(kind, Mode.CRDT, 2);
         PeerImage old = PeerImage.of(peers.peer(1));

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,12 +35,14 @@ class StartingPeerTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void underCrdtItWaitsForAMajority(Kind kind) {
         itWaitsForAMajority(kind, Mode.CRDT);
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void underRaftItWaitsForAMajority(Kind kind) {
         itWaitsForAMajority(kind, Mode.RAFT);
     }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +112,7 @@ class UserRemovalTest {
 
     @ParameterizedTest
     @EnumSource(SimulatedCluster.Mode.class)
+    @Tag("slow")
     void aHandoverReleasesNothingEvenIfItExceedsTheQuota(SimulatedCluster.Mode mode) {
         start(mode);
         peers.peer(0).as(BOB).pin(Pin.of(cid(1), PinOptions.NONE));
@@ -148,6 +150,7 @@ class UserRemovalTest {
 
     @ParameterizedTest
     @CsvSource({"ada, another user", "nobody, there is no user nobody"})
+    @Tag("slow")
     void aHandoverNeedsAnotherUserWhoExists(String heir, String error) {
         start(SimulatedCluster.Mode.CRDT);
 

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -53,6 +54,7 @@ import org.pinion.toolkit.internal.ShareLinks;
 import org.pinion.toolkit.text.ReportTexts;
 
 /** What a share link keeps pinned, for how long, and at whose expense. */
+@Tag("slow")
 class LinkClaimsTest {
 
     @AutoClose

@@ -19,6 +19,7 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.cid;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
@@ -79,6 +80,7 @@ class RequestReviewTest extends RequestRecordsFixture {
     }
 
     @Test
+    @Tag("slow")
     void anEndIsDeletedAfterThirtyAgreedDaysOnceItsPinIsSettled() {
         registry.put(SelfService.class, new SelfService(false, true, 0));
         put("alice", 1);
@@ -99,6 +101,7 @@ class RequestReviewTest extends RequestRecordsFixture {
     }
 
     @Test
+    @Tag("slow")
     void manyOldEndsAreDeletedInOneRound() {
         IntStream.range(0, 1100)
                 .forEach(number -> records.fail(request("alice", number).key()));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 
 /** Another owner of a CID can add copies, but never lowers a minimum or delays a write. */
+@Tag("slow")
 class OwnTermsTest extends OwnersFixture {
     private static final Duration PROMPTLY = Duration.ofSeconds(2);
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.Feature;
@@ -49,6 +50,7 @@ import org.pinion.toolkit.internal.SelfService;
 import org.pinion.toolkit.internal.VersionedAdder;
 
 /** The name of {@code add --replace} is an owner beside the others, and has versions. */
+@Tag("slow")
 class PinVersionsTest extends OwnersFixture {
     private static final Cid Z = cid(3);
     private static final VersionedAdder.Options USUAL = new VersionedAdder.Options(0, false, "20s", null);

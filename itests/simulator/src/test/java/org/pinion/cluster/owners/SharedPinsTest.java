@@ -61,9 +61,9 @@ import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.records.ClusterRecords;
 
 /** No owner's command weakens or removes what another owner has. */
+@Tag("slow")
 class SharedPinsTest extends OwnersFixture {
     @Test
-    @Tag("slow")
     void anOperatorsPinOutlivesARequestAndAVersionFromTheSameInstant() {
         for (int number = 10; number < 20; number++) {
             Cid cid = cid(number);
@@ -86,7 +86,6 @@ class SharedPinsTest extends OwnersFixture {
     }
 
     @Test
-    @Tag("slow")
     void aPeerThatStartsWithItsClockAheadExpiresNothingWhetherOrNotItHearsOthers() {
         a.as(ALICE).pin(expiring(X, Duration.ofDays(30)));
         a.operator().pin(expiring(Y, Duration.ofDays(30)));
@@ -105,7 +104,6 @@ class SharedPinsTest extends OwnersFixture {
     }
 
     @Test
-    @Tag("slow")
     void theLastPeerTrustsItsOwnClockOnceTheOthersAreRetiredAndNotWhileTheyDrain() {
         Duration life = Duration.ofMinutes(30);
         a.operator().pin(expiring(X, life));
@@ -126,7 +124,6 @@ class SharedPinsTest extends OwnersFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 5, 10, 20, 40, 80, 1_000})
-    @Tag("slow")
     void aRequestOutlivesAVersionThatAllPeersWereReleasingWhenTheyDied(int millisAfterThePublish) {
         b.as(BOB).pin(pin(X));
         publish(b, X);
@@ -161,7 +158,6 @@ class SharedPinsTest extends OwnersFixture {
     }
 
     @Test
-    @Tag("slow")
     void everyUnpinAtAPeerThatIsBeingDrainedStands() {
         List<Cid> cids = IntStream.range(10, 70).mapToObj(TrackerFakes::cid).toList();
         cids.forEach(cid -> c.operator().pin(pin(cid).withAllocations(List.of(c.id))));
@@ -207,7 +203,6 @@ class SharedPinsTest extends OwnersFixture {
     }
 
     @Test
-    @Tag("slow")
     void theOperatorsCopyStaysWhereItWasAfterAUserHasComeAndGone() {
         for (SimulatedPeer holder : cluster.peers) {
             for (int copies : List.of(-1, 2)) {
@@ -365,7 +360,6 @@ class SharedPinsTest extends OwnersFixture {
     }
 
     @Test
-    @Tag("slow")
     void anOperatorsPinIsOneWriteAndASettledClusterWritesNothing() {
         cluster.settle();
         int entries = cluster.pinLog.size();

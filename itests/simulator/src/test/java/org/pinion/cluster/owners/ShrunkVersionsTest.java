@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ class ShrunkVersionsTest {
     }
 
     @Test
+    @Tag("slow")
     void theLastGoodVersionOutlastsAnyNumberOfShrunkOnesUntilAGoodOneFollows() {
         runOfSize(1, 20_000);
         assertThat(runOfSize(2, 8_000).hint()).isNull();
@@ -152,6 +154,7 @@ class ShrunkVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"20, true", "20000, false"})
+    @Tag("slow")
     void aVersionOfUnknownSizeReleasesNothingUntilItsSizeIsKnown(long bytes, boolean hasShrunk) {
         runOfSize(1, 20_000);
         cluster.content.sizes.put(cid(2), bytes);
@@ -177,6 +180,7 @@ class ShrunkVersionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void theSparedVersionCountsAgainstTheQuota(boolean wasPlainPin) {
         a.operator().lines("SetQuota", "user=ada", "bytes=21000");
         cluster.content.sizes.putAll(Map.of(cid(1), 20_000L, cid(2), 2_000L));

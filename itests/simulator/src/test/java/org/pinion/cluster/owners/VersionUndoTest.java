@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedClient;
@@ -33,6 +34,7 @@ import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.SelfService;
 
 /** The trash brings back the versions of named pins and of sites by their names. */
+@Tag("slow")
 class VersionUndoTest extends OwnersFixture {
     private static final Cid Z = cid(3);
 

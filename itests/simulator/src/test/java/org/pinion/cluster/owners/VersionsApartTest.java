@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ import org.pinion.spi.records.RecordCommits;
 import org.pinion.toolkit.internal.VersionedAdder;
 
 /** The versions of {@code add --replace} under CRDT, while members are offline, full or removed. */
+@Tag("slow")
 class VersionsApartTest {
     @AutoClose
     private final SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.Mode.CRDT, 1);

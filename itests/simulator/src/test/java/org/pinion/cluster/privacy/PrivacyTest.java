@@ -262,6 +262,7 @@ class PrivacyTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("slow")
     void noSequenceOfRestoresImportsAndJoinsPublishesContent(long seed) throws IOException {
         RandomPrivacyRun.run(seed);
     }

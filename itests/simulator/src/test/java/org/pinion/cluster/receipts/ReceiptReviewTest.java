@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -53,6 +54,7 @@ import org.pinion.toolkit.internal.CopyStore.Receipt;
 /** A writer takes the steps of a write one by one, for content that only the holder has. */
 @ParameterizedClass
 @EnumSource(SimulatedCluster.Mode.class)
+@Tag("slow")
 class ReceiptReviewTest {
     private static final Cid X = TrackerFakes.cid(1);
     private static final Receipt RECEIPT = new Receipt(7, X);

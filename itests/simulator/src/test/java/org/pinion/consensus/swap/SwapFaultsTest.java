@@ -49,6 +49,7 @@ class SwapFaultsTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
+    @Tag("slow")
     void theClusterEndsOnOneSideIfTheCoordinatorCrashesAtAnyStep(Mode first) {
         for (int step = 1; step <= DURABLE_STEPS; step++) {
             runWithFault(first, Fault.CRASH, 0, step);

@@ -24,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,7 @@ class UsageCountersTest extends SizesFixture {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3})
+    @Tag("slow")
     void theCountersSurviveChangesCrashesAndImports(int seed) {
         Random random = new Random(seed);
         IntStream.range(0, 8).mapToObj(TrackerFakes::cid).forEach(cluster.content.withdrawn::add);

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ class LeavingPeersTrashTest {
 
     @ParameterizedTest
     @CsvSource({"CRDT, rm", "RAFT, rm", "CRDT, PeerDrain", "RAFT, PeerRetire"})
+    @Tag("slow")
     void itsContentIsRestorableForTheRestOfTheRetentionAndThenExpires(SimulatedCluster.Mode mode, String command) {
         Cid expiring = cid(2);
         trashOnC(mode, List.of(X, expiring));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,6 +107,7 @@ class WeakerPinsTest {
 
     @ParameterizedTest
     @CsvSource({"0, false", "0, true", "2, false", "2, true"})
+    @Tag("slow")
     void theContentOutlastsTheDirectPinOfAnotherUser(int holder, boolean isUnpinnedAgain) {
         pin(ada, PinMode.DIRECT, cluster.peer(holder));
         assertThat(cluster.peer(holder).node.pins).containsEntry(X, IpfsPinStatus.DIRECT);
@@ -123,6 +125,7 @@ class WeakerPinsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void onlyTheDirectPinStaysWhenTheTrashEnds(boolean isEmptied) {
         pin(operator, PinMode.DIRECT, c);
         assertThat(c.node.copies).contains(X);
@@ -138,6 +141,7 @@ class WeakerPinsTest {
     }
 
     @Test
+    @Tag("slow")
     void aUserRestoresWhatTheOperatorHasPinnedDirectlySince() {
         cluster.peers.forEach(peer -> peer.process().services.put(SelfService.class, new SelfService(false, true, 0)));
         pin(ada, PinMode.RECURSIVE, c);
@@ -174,6 +178,7 @@ class WeakerPinsTest {
     }
 
     @Test
+    @Tag("slow")
     void itOutlastsAPinThatFailed() {
         c.node.up = false;
         operator.pin(Pin.of(X, PinOptions.builder().replication(-1, -1).build()));
@@ -186,6 +191,7 @@ class WeakerPinsTest {
     }
 
     @Test
+    @Tag("slow")
     void itOutlastsADirectPinWhileTheTrashIsStopped() {
         operator.lines("TrashRestore", "pin=" + X);
         cluster.run(Duration.ofMinutes(1));
@@ -200,6 +206,7 @@ class WeakerPinsTest {
     }
 
     @Test
+    @Tag("slow")
     void itOutlastsItsHolderBesideADirectPin() {
         pin(ada, PinMode.DIRECT, c);
         operator.removePeer(c.id.toString());

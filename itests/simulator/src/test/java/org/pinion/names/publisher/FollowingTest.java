@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +61,7 @@ class FollowingTest extends NamesFixture {
     }
 
     @Test
+    @Tag("slow")
     void onePeerPollsByTheTtlAndAnotherTakesOver() {
         follow(2);
         lookups = 0;
@@ -173,6 +175,7 @@ class FollowingTest extends NamesFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void aPeerThatIsCutOffDoesNotLowerTheNumberOfVersions(boolean knowsTheFollow) {
         if (knowsTheFollow) {
             follow(1);

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.state.SimulatedBackup;
 
 /** An import brings a name back only with its content, and names every other one. */
+@Tag("slow")
 class NameImportTest {
     @Nested
     class UnderCrdt extends Cases {

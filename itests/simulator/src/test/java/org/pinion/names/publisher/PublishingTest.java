@@ -77,6 +77,7 @@ class PublishingTest extends NamesFixture {
     }
 
     @Test
+    @Tag("slow")
     void aClientOrPeerThatDiesLeavesNothingBehind() {
         cluster.content.withdrawn.addAll(List.of(cid("one"), cid("two")));
         try (Cursor<?> interrupted = second.begin("one")) {

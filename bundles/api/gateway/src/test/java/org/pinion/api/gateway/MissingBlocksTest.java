@@ -124,6 +124,7 @@ class MissingBlocksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cat", "get", "ls", "refs", "dag/stat", "dag/export"})
+    @Tag("slow")
     void moreCommandsWaitThanRunAtOnce(String command) throws Exception {
         request(70, node.rpcPort(), "POST /api/v0/" + command + "?arg=" + RunningNode.NOBODY_HAS);
         assertOthersAreServed();

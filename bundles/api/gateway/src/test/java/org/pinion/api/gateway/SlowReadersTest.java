@@ -133,6 +133,7 @@ class SlowReadersTest {
     }
 
     @Test
+    @Tag("slow")
     void moreViewersThanThreadsAllPlayAndAPageLoads() throws Exception {
         List<InputStream> viewers = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
@@ -158,6 +159,7 @@ class SlowReadersTest {
                 "POST /api/v0/get?arg=FILM&compress=true&compression-level=1",
                 "POST /api/v0/dag/export?arg=FILM"
             })
+    @Tag("slow")
     void aReaderWithoutMemoryForItsBlockGetsTheSameBytes(String request) throws Exception {
         byte[] expected = body(request(request)).readAllBytes();
         assertThat(expected.length).isGreaterThan(FILM_BYTES - 100);

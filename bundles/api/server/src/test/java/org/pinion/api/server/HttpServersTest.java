@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.http.HttpSettings;
@@ -90,6 +91,7 @@ class HttpServersTest {
     }
 
     @Test
+    @Tag("slow")
     void removingAnApiAlsoEndsTheRequestsThatHaveOutlivedAnEarlierListener() throws Exception {
         HttpServers servers = new HttpServers(around.context(), around, around.access());
         EchoApi api = new EchoApi(EchoApi.settings("/ip4/127.0.0.1/tcp/0"));

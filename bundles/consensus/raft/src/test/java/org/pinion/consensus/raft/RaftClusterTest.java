@@ -116,6 +116,7 @@ class RaftClusterTest {
 
     /** The engine would look by itself after both timeouts together, which is beyond the patience. */
     @Test
+    @Tag("slow")
     void whoJoinsAQuietClusterIsAMemberAsSoonAsItHasThePins() {
         cluster.set("election.timeout", "2m");
         pin(cluster.start("a"), 1);

@@ -101,6 +101,7 @@ class RaftConditionalWritesTest {
     }
 
     @Test
+    @Tag("slow")
     void anUnconditionalEntryConflictsBeforeItIsApplied() {
         try (TestCluster cluster = new TestCluster(folder)) {
             TestPeer a = cluster.start("a");

@@ -16,6 +16,7 @@ package org.pinion.consensus.raft;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.contract.ConsensusContract;
@@ -24,6 +25,7 @@ import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.state.internal.PinState;
 
 /** Raft does what every consensus does; the first peer of a test begins the cluster, others join it. */
+@Tag("slow")
 class RaftContractTest extends ConsensusContract {
     @TempDir
     Path folder;

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +93,7 @@ class ParallelDisksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Tag("slow")
     void addsKeepAllLimitedDisksBusyAtOnce(int adds) throws IOException {
         Map<Path, LimitedDisk> limited = new HashMap<>();
         disks.forEach(disk -> limited.put(disk.folder(), new LimitedDisk(2 << 20)));

@@ -96,6 +96,7 @@ class StoreModelTest {
     }
 
     @Test
+    @Tag("slow")
     void intactPinnedBytesAreNeverDeletedAndWhatCountsAsPresentIsReadable(@TempDir Path root) throws IOException {
         run(FIRST_SEED, root);
     }
