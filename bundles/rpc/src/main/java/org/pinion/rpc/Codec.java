@@ -31,6 +31,8 @@ interface Codec<T> {
      */
     T read(MsgIn in) throws IOException;
 
-    /** Writes what stands for no value: the body of an answer whose method failed. */
-    void writeZero(MsgOut out) throws IOException;
+    /** Writes what stands for no value: the body of an answer whose method failed. It is an empty structure unless the type says otherwise. */
+    default void writeZero(MsgOut out) throws IOException {
+        out.emptyMap();
+    }
 }

@@ -18,8 +18,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -41,24 +42,33 @@ final class Codecs {
     private static final Map<Class<?>, Codec<?>> BY_CLASS = new HashMap<>();
 
     static {
-        add(Cid.class, bare(MsgOut::cid, in -> required(in.cid(), "a cid"), MsgOut::nil));
-        add(PeerId.class, bare(MsgOut::peer, in -> required(in.peerId(), "a peer id"), MsgOut::nil));
+        add(Cid.class, MsgOut::cid, in -> required(in.cid(), "a cid"), MsgOut::nil);
+        add(PeerId.class, MsgOut::peer, in -> required(in.peerId(), "a peer id"), MsgOut::nil);
         add(
                 PeerIds.class,
-                bare((out, ids) -> out.list(ids.peers(), MsgOut::peer), in -> new PeerIds(in.peerIds()), MsgOut::nil));
+                (out, ids) -> out.list(ids.peers(), MsgOut::peer),
+                in -> new PeerIds(in.peerIds()),
+                MsgOut::nil);
         add(
                 StatusFilter.class,
-                bare(
-                        (out, filter) -> out.signed(filter.bits()),
-                        in -> new StatusFilter(in.smallInteger()),
-                        out -> out.signed(0)));
-        add(Version.class, new VersionCodec());
-        add(SharedSettings.class, new SettingsCodec());
-        add(RepoStat.class, new RepoStatCodec());
+                (out, filter) -> out.signed(filter.bits()),
+                in -> new StatusFilter(in.smallInteger()),
+                out -> out.signed(0));
+        add(
+                Version.class,
+                Codecs::writeVersion,
+                in -> new Version(readField(in, "v", MsgIn::text, "")),
+                out -> writeVersion(out, new Version("")));
+        add(
+                SharedSettings.class,
+                (out, settings) -> out.fields().texts("s", settings.values()).end(),
+                in -> new SharedSettings(readField(in, "s", MsgIn::texts, new TreeMap<>())),
+                MsgOut::emptyMap);
+        add(RepoStat.class, Codecs::writeRepoStat, Codecs::readRepoStat, out -> writeRepoStat(out, new RepoStat(0, 0)));
         add(NodeWithMeta.class, new NodeCodec());
         add(PushTicket.class, new PushTicketCodec());
         add(RepoGc.class, new RepoGcCodec());
-        add(QueryFrame.class, QueryFrame.CODEC);
+        add(QueryFrame.class, (out, frame) -> out.bytes(frame.bytes()), in -> new QueryFrame(in.bytes()), MsgOut::nil);
         add(Pin.class, new PinCodec());
         add(PinInfo.class, new PinInfoCodec());
         add(StatusRows.class, new StatusRowsCodec());
@@ -93,8 +103,8 @@ final class Codecs {
         void write(MsgOut out) throws IOException;
     }
 
-    private static <T> Codec<T> bare(MsgOut.Element<T> writer, MsgIn.Element<T> reader, Zero zero) {
-        return new Codec<>() {
+    private static <T> void add(Class<T> type, MsgOut.Element<T> writer, MsgIn.Element<T> reader, Zero zero) {
+        add(type, new Codec<T>() {
             @Override
             public void write(MsgOut out, T value) throws IOException {
                 writer.write(out, value);
@@ -109,85 +119,43 @@ final class Codecs {
             public void writeZero(MsgOut out) throws IOException {
                 zero.write(out);
             }
-        };
+        });
     }
 
-    private static final class VersionCodec implements Codec<Version> {
-        @Override
-        public void write(MsgOut out, Version value) throws IOException {
-            out.fields().alwaysText("v", value.version()).end();
-        }
-
-        @Override
-        public Version read(MsgIn in) throws IOException {
-            String[] version = {""};
-            in.fields(List.of("v"), name -> {
-                if (name.equals("v")) {
-                    version[0] = in.text();
-                } else {
-                    in.skip();
-                }
-            });
-            return new Version(version[0]);
-        }
-
-        @Override
-        public void writeZero(MsgOut out) throws IOException {
-            write(out, new Version(""));
-        }
+    private static void writeVersion(MsgOut out, Version value) throws IOException {
+        out.fields().alwaysText("v", value.version()).end();
     }
 
-    private static final class SettingsCodec implements Codec<SharedSettings> {
-        @Override
-        public void write(MsgOut out, SharedSettings value) throws IOException {
-            out.fields().texts("s", value.values()).end();
-        }
-
-        @Override
-        public SharedSettings read(MsgIn in) throws IOException {
-            SortedMap<String, String> values = new TreeMap<>();
-            in.fields(List.of("s"), name -> {
-                if (name.equals("s")) {
-                    values.putAll(in.texts());
-                } else {
-                    in.skip();
-                }
-            });
-            return new SharedSettings(values);
-        }
-
-        @Override
-        public void writeZero(MsgOut out) throws IOException {
-            write(out, new SharedSettings(new TreeMap<>()));
-        }
+    private static void writeRepoStat(MsgOut out, RepoStat value) throws IOException {
+        out.fields()
+                .unsigned("r", value.repoBytes())
+                .alwaysUnsigned("s", value.storageMaxBytes())
+                .end();
     }
 
-    private static final class RepoStatCodec implements Codec<RepoStat> {
-        @Override
-        public void write(MsgOut out, RepoStat value) throws IOException {
-            out.fields()
-                    .unsigned("r", value.repoBytes())
-                    .alwaysUnsigned("s", value.storageMaxBytes())
-                    .end();
-        }
+    private static RepoStat readRepoStat(MsgIn in) throws IOException {
+        long[] bytes = new long[2];
+        in.fields(List.of("r", "s"), name -> {
+            switch (name) {
+                case "r" -> bytes[0] = in.integer();
+                case "s" -> bytes[1] = in.integer();
+                default -> in.skip();
+            }
+        });
+        return new RepoStat(bytes[0], bytes[1]);
+    }
 
-        @Override
-        public RepoStat read(MsgIn in) throws IOException {
-            long[] bytes = new long[2];
-            in.fields(List.of("r", "s"), name -> {
-                switch (name) {
-                    case "r" -> bytes[0] = in.integer();
-                    case "s" -> bytes[1] = in.integer();
-                    default -> in.skip();
-                }
-            });
-            return new RepoStat(bytes[0], bytes[1]);
-        }
-
-        @Override
-        public void writeZero(MsgOut out) throws IOException {
-            write(out, new RepoStat(0, 0));
-        }
+    /** Reads a structure of which one field is known, and returns its value or {@code absent}. */
+    private static <T> T readField(MsgIn in, String field, MsgIn.Element<T> reader, T absent) throws IOException {
+        AtomicReference<T> value = new AtomicReference<>(absent);
+        in.fields(List.of(field), name -> {
+            if (name.equals(field)) {
+                value.set(reader.read(in));
+            } else {
+                in.skip();
+            }
+        });
+        return Objects.requireNonNull(value.get());
     }
 
     private static final class NodeCodec implements Codec<NodeWithMeta> {

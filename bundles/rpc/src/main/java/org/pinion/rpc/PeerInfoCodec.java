@@ -65,11 +65,6 @@ final class PeerInfoCodec implements Codec<PeerInfo> {
                 fields.peername);
     }
 
-    @Override
-    public void writeZero(MsgOut out) throws IOException {
-        out.emptyMap();
-    }
-
     private static void writeIpfs(MsgOut out, IpfsId ipfs) throws IOException {
         out.fields()
                 .peer("i", ipfs.id())

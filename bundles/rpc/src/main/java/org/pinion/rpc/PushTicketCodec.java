@@ -50,11 +50,6 @@ final class PushTicketCodec implements Codec<PushTicket> {
         return new PushTicket(Codecs.required(fields.node, "the node of a ticket"), fields.addresses, fields.secret);
     }
 
-    @Override
-    public void writeZero(MsgOut out) throws IOException {
-        out.emptyMap();
-    }
-
     private static final class TicketFields {
         private @Nullable PeerId node;
         private List<Multiaddr> addresses = List.of();

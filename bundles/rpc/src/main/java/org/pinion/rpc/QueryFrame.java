@@ -35,23 +35,6 @@ final class QueryFrame {
     static final RpcMethod<QueryFrame, QueryFrame> METHOD =
             new RpcMethod<>("Cluster", "Query", QueryFrame.class, QueryFrame.class, RpcMethod.Access.TRUSTED, true);
 
-    static final Codec<QueryFrame> CODEC = new Codec<>() {
-        @Override
-        public void write(MsgOut out, QueryFrame frame) throws IOException {
-            out.bytes(frame.bytes);
-        }
-
-        @Override
-        public QueryFrame read(MsgIn in) throws IOException {
-            return new QueryFrame(in.bytes());
-        }
-
-        @Override
-        public void writeZero(MsgOut out) throws IOException {
-            out.nil();
-        }
-    };
-
     /** A document and its envelope. */
     private static final int MAX_BYTES = (1 << 20) + 1024;
 

@@ -160,23 +160,18 @@ final class ServerCall implements Runnable {
         }
         ServerMethods.Unary<?, ?> unary = methods.unary(id);
         ServerMethods.Streaming<?, ?> streaming = methods.streaming(id);
-        if (unary != null || streaming != null) {
-            method = id.toString();
-        }
-        if (unary != null) {
-            if (allowed(unary.method())) {
-                answer(id, unary);
-            } else {
-                refuseAccess(id);
-            }
-        } else if (streaming != null) {
-            if (allowed(streaming.method())) {
-                answer(id, streaming);
-            } else {
-                refuseAccess(id);
-            }
-        } else {
+        RpcMethod<?, ?> known = unary != null ? unary.method() : streaming != null ? streaming.method() : null;
+        if (known == null) {
             refuse(id, methods.unknown(id));
+            return;
+        }
+        method = id.toString();
+        if (!ServerMethods.allows(known, stream.remotePeer(), trust)) {
+            refuse(id, ServerMethods.forbidden(id));
+        } else if (unary != null) {
+            answer(id, unary);
+        } else if (streaming != null) {
+            answer(id, streaming);
         }
     }
 
@@ -242,14 +237,6 @@ final class ServerCall implements Runnable {
         } else {
             Codecs.of(type).writeZero(out);
         }
-    }
-
-    private boolean allowed(RpcMethod<?, ?> method) {
-        return ServerMethods.allows(method, stream.remotePeer(), trust);
-    }
-
-    private void refuseAccess(ServiceId id) throws IOException {
-        refuse(id, ServerMethods.forbidden(id));
     }
 
     private void refuse(ServiceId id, RpcException refusal) throws IOException {

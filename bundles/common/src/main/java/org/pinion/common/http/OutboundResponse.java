@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import org.pinion.common.BulkInputStream;
 
 /** The response of an outside server. It is valid only during its {@link OutboundHttp.ResponseReader}, and for that thread. */
 public final class OutboundResponse {
@@ -79,7 +80,7 @@ public final class OutboundResponse {
         return delay.compareTo(max) < 0 ? delay : max;
     }
 
-    private static final class LimitedBody extends InputStream {
+    private static final class LimitedBody extends BulkInputStream {
         private final InputStream source;
         private final long announcedBytes;
         private final int maxBytes;
@@ -91,12 +92,6 @@ public final class OutboundResponse {
             this.announcedBytes = announcedBytes;
             this.maxBytes = maxBytes;
             this.aborted = aborted;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

@@ -16,6 +16,7 @@ package org.pinion.toolkit.table;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.pinion.common.Cursors;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.PluginApi;
 import org.pinion.spi.flow.Cursor;
@@ -80,9 +81,8 @@ public class TableReader<R> {
     }
 
     private Cursor<Map.Entry<String, R>> decoded(Cursor<ClusterRecord> all) {
-        return all.map(stored -> decode(stored.key(), stored.value()).map(row -> Map.entry(stored.key(), row)))
-                .filter(Optional::isPresent)
-                .map(Optional::orElseThrow);
+        return Cursors.present(
+                all, stored -> decode(stored.key(), stored.value()).map(row -> Map.entry(stored.key(), row)));
     }
 
     private Optional<R> decode(String key, byte[] value) {

@@ -13,11 +13,12 @@
  */
 package org.pinion.consensus.common;
 
-import java.util.Collections;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordReader;
@@ -46,48 +47,29 @@ public final class PagedRecordReader implements RecordReader {
 
     @Override
     public Cursor<ClusterRecord> scan(String table, String prefix, String fromKey) {
-        return ClusterRecord.isTable(table)
-                ? new Pages(new RecordRange(table, prefix, fromKey, FIRST_PAGE_ROWS))
-                : Cursor.empty();
+        if (!ClusterRecord.isTable(table)) {
+            return Cursor.empty();
+        }
+        AtomicReference<@Nullable RecordRange> rest =
+                new AtomicReference<>(new RecordRange(table, prefix, fromKey, FIRST_PAGE_ROWS));
+        return Cursors.flatMap(Cursors.generate(() -> nextPage(rest), () -> rest.set(null)), Cursor::of)
+                .filter(row -> row.value() != null)
+                .map(RecordChange::toRecord);
     }
 
-    private final class Pages implements Cursor<ClusterRecord> {
-        private @Nullable RecordRange rest;
-        private Iterator<RecordChange> rows = Collections.emptyIterator();
-
-        Pages(RecordRange range) {
-            rest = range;
+    /** Reads the first page of a range and leaves what follows it in {@code rest}. Returns null if nothing is left. */
+    private @Nullable List<RecordChange> nextPage(AtomicReference<@Nullable RecordRange> rest) {
+        RecordRange range = rest.get();
+        if (range == null) {
+            return null;
         }
-
-        @Override
-        public @Nullable ClusterRecord next() {
-            while (true) {
-                while (rows.hasNext()) {
-                    RecordChange row = rows.next();
-                    if (row.value() != null) {
-                        return row.toRecord();
-                    }
-                }
-                RecordRange range = rest;
-                if (range == null) {
-                    return null;
-                }
-                RecordRange.Page page = source.apply(range);
-                rows = page.changes().iterator();
-                rest = page.nextKey().isEmpty()
+        RecordRange.Page page = source.apply(range);
+        List<RecordChange> rows = page.changes();
+        int limit = Math.min(4 * range.limit(), RecordRange.MAX_ROWS);
+        rest.set(
+                page.nextKey().isEmpty()
                         ? null
-                        : new RecordRange(
-                                range.table(),
-                                range.prefix(),
-                                page.nextKey(),
-                                Math.min(4 * range.limit(), RecordRange.MAX_ROWS));
-            }
-        }
-
-        @Override
-        public void close() {
-            rest = null;
-            rows = Collections.emptyIterator();
-        }
+                        : new RecordRange(range.table(), range.prefix(), page.nextKey(), limit));
+        return rows;
     }
 }

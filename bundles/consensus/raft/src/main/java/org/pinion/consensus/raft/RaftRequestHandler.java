@@ -38,38 +38,16 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.state.internal.PinState;
 
 /** Serves the requests of other peers to one {@link RaftNode}. Thread-safe; methods block on the disk. */
-final class RaftRequestHandler {
-    private final RatisEngine engine;
-    private final Libp2pRaftRpc rpc;
-    private final LeaderPinWrites leaderWrites;
-    private final LeaderRecordWrites recordWrites;
-    private final MemberManager members;
-    private final VoteGate votes;
-    private final RecordReads reads;
-    private final CommitNotices notices;
-    private final PinState pins;
-
-    RaftRequestHandler(
-            RatisEngine engine,
-            Libp2pRaftRpc rpc,
-            LeaderPinWrites leaderWrites,
-            LeaderRecordWrites recordWrites,
-            MemberManager members,
-            VoteGate votes,
-            RecordReads reads,
-            CommitNotices notices,
-            PinState pins) {
-        this.pins = pins;
-        this.reads = reads;
-        this.notices = notices;
-        this.engine = engine;
-        this.rpc = rpc;
-        this.leaderWrites = leaderWrites;
-        this.recordWrites = recordWrites;
-        this.members = members;
-        this.votes = votes;
-    }
-
+record RaftRequestHandler(
+        RatisEngine engine,
+        Libp2pRaftRpc rpc,
+        LeaderPinWrites leaderWrites,
+        LeaderRecordWrites recordWrites,
+        MemberManager members,
+        VoteGate votes,
+        RecordReads reads,
+        CommitNotices notices,
+        PinState pins) {
     CompletionStage<byte[]> handle(PeerId sender, RequestType type, byte[] content) throws IOException {
         return handle(sender, type, content, () -> rpc.notifyCommit(sender));
     }

@@ -150,11 +150,6 @@ public final class Scan<K, T> {
         return Next.after(Duration.ofNanos(notBeforeNanos - executors.nanoTime()));
     }
 
-    /** The key of the last row that was passed, which a job can store; null at the start. */
-    public @Nullable K position() {
-        return position;
-    }
-
     /** Continues behind a key, or from the start if it is null. */
     public void seek(@Nullable K after) {
         position = after;

@@ -51,14 +51,8 @@ public final class DeltaCodec {
 
     /** Encodes a delta to the same bytes as the reference. */
     public static byte[] encode(Delta delta) {
-        int size = delta.priority() == 0 ? 0 : CodedOutputStream.computeUInt64Size(3, delta.priority());
-        for (Element element : delta.elements()) {
-            size += sizeIn(element);
-        }
-        for (Element tombstone : delta.tombstones()) {
-            size += sizeIn(tombstone);
-        }
-        byte[] bytes = new byte[size];
+        int priorityBytes = delta.priority() == 0 ? 0 : CodedOutputStream.computeUInt64Size(3, delta.priority());
+        byte[] bytes = new byte[priorityBytes + sizeOfEntries(delta)];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         try {
             for (Element element : delta.elements()) {
@@ -81,6 +75,18 @@ public final class DeltaCodec {
     public static int sizeIn(Element element) {
         int body = sizeOf(element);
         return 1 + CodedOutputStream.computeUInt32SizeNoTag(body) + body;
+    }
+
+    /** The encoded size of a delta's elements and tombstones, in bytes. */
+    public static int sizeOfEntries(Delta delta) {
+        int size = 0;
+        for (Element element : delta.elements()) {
+            size += sizeIn(element);
+        }
+        for (Element tombstone : delta.tombstones()) {
+            size += sizeIn(tombstone);
+        }
+        return size;
     }
 
     private static int sizeOf(Element element) {

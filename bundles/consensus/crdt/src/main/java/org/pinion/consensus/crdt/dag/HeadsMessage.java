@@ -13,15 +13,12 @@
  */
 package org.pinion.consensus.crdt.dag;
 
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.pinion.ipld.dag.protobuf.Proto;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 
@@ -48,20 +45,11 @@ public final class HeadsMessage {
 
     /** Encodes the first {@link #MAX_HEADS} of {@code heads}. */
     public static byte[] encode(Collection<Cid> heads) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(40 * heads.size());
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, 64);
-        try {
+        return Proto.write(out -> {
             for (Cid head : heads.stream().limit(MAX_HEADS).toList()) {
-                byte[] cid = head.bytes();
-                out.writeTag(1, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                out.writeUInt32NoTag(CodedOutputStream.computeByteArraySize(1, cid));
-                out.writeByteArray(1, cid);
+                out.writeByteArray(1, Proto.write(fields -> fields.writeByteArray(1, head.bytes())));
             }
-            out.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
-        }
-        return bytes.toByteArray();
+        });
     }
 
     /**
@@ -74,33 +62,13 @@ public final class HeadsMessage {
             return canBeHead(Cid.ofBytes(bytes)) ? List.of(Cid.ofBytes(bytes)) : List.of();
         }
         try {
-            return read(CodedInputStream.newInstance(bytes));
+            return ProtoMessage.of(bytes).messages(1, head -> head.list(1, Cid::ofBytes)).stream()
+                    .flatMap(List::stream)
+                    .filter(HeadsMessage::canBeHead)
+                    .toList();
         } catch (IOException e) {
             throw new IllegalArgumentException("bad heads message: " + e.getMessage(), e);
         }
-    }
-
-    private static List<Cid> read(CodedInputStream in) throws IOException {
-        List<Cid> heads = new ArrayList<>();
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            if (tag != HEAD) {
-                in.skipField(tag);
-                continue;
-            }
-            int outer = in.pushLimit(in.readRawVarint32());
-            for (int inner = in.readTag(); inner != 0; inner = in.readTag()) {
-                if (inner != HEAD) {
-                    in.skipField(inner);
-                    continue;
-                }
-                Cid head = Cid.ofBytes(in.readByteArray());
-                if (canBeHead(head)) {
-                    heads.add(head);
-                }
-            }
-            in.popLimit(outer);
-        }
-        return heads;
     }
 
     /** Heads are stored as multihashes and their CIDs are rebuilt from those, so only one kind of CID is valid. */

@@ -16,6 +16,7 @@ package org.pinion.consensus.crdt.gossip;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import org.pinion.common.ByteArrays;
 import org.pinion.ipld.multiformats.Multihash;
 
 /** The name of the topic on which a cluster's peers announce heads. */
@@ -42,9 +43,6 @@ public final class TopicName {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has MD5", e);
         }
-        byte[] multihash = new byte[MD5_PREFIX.length + digest.length];
-        System.arraycopy(MD5_PREFIX, 0, multihash, 0, MD5_PREFIX.length);
-        System.arraycopy(digest, 0, multihash, MD5_PREFIX.length, digest.length);
-        return Multihash.ofBytes(multihash).base58();
+        return Multihash.ofBytes(ByteArrays.concat(MD5_PREFIX, digest)).base58();
     }
 }

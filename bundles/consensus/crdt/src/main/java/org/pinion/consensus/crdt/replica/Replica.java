@@ -414,13 +414,8 @@ public final class Replica {
         });
     }
 
-    /** Starts merging another peer's snapshot. */
-    public SnapshotMerge snapshotMerge() {
-        return snapshotMerge(null);
-    }
-
-    /** As {@link #snapshotMerge()}, for changes that are provisional unless {@code source} is null. */
-    SnapshotMerge snapshotMerge(@Nullable PeerId source) {
+    /** Starts merging another peer's snapshot, whose changes are provisional unless {@code source} is null. */
+    public SnapshotMerge snapshotMerge(@Nullable PeerId source) {
         SnapshotMerge started = new SnapshotMerge(this, updates, versions, removals, source);
         snapshotMerge = started;
         return started;

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.ByteArrays;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.crdt.dag.Delta;
 import org.pinion.consensus.crdt.dag.DeltaCodec;
@@ -194,10 +195,7 @@ public final class SnapshotMerge {
     }
 
     private static byte[] withKind(byte[] suffix) {
-        byte[] key = new byte[suffix.length + 1];
-        key[0] = ELEMENT;
-        System.arraycopy(suffix, 0, key, 1, suffix.length);
-        return key;
+        return ByteArrays.concat(new byte[] {ELEMENT}, suffix);
     }
 
     /** Marks the snapshot's nodes as merged and pruned, and removes them from the wanted nodes and the heads. */

@@ -76,14 +76,7 @@ public final class OperationLog {
         }
 
         private long bytes() {
-            long sum = 0;
-            for (Element element : delta.elements()) {
-                sum += DeltaCodec.sizeIn(element);
-            }
-            for (Element element : delta.tombstones()) {
-                sum += DeltaCodec.sizeIn(element);
-            }
-            return sum;
+            return DeltaCodec.sizeOfEntries(delta);
         }
     }
 

@@ -15,6 +15,7 @@ package org.pinion.consensus.crdt.store;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -169,10 +170,8 @@ public final class StoredSet implements SetView {
     /** Returns tombstones for all live elements of a key, oldest first. */
     public List<Element> tombstones(SetKey key) {
         return elements(key).stream()
-                .sorted((a, b) -> {
-                    int order = Long.compareUnsigned(a.priority(), b.priority());
-                    return order != 0 ? order : a.block().compareTo(b.block());
-                })
+                .sorted(Comparator.comparing(StoredElement::priority, Long::compareUnsigned)
+                        .thenComparing(StoredElement::block))
                 .map(element -> Element.tombstone(key, element.block()))
                 .toList();
     }

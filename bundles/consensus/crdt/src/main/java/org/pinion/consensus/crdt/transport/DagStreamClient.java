@@ -19,12 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.crdt.dag.DagNode;
 import org.pinion.consensus.crdt.store.SnapshotRows;
 import org.pinion.ipld.multiformats.Multihash;
@@ -119,7 +119,7 @@ public final class DagStreamClient {
                 return;
             }
             try {
-                download.opened(stream);
+                download.cancelled.thenRun(() -> stream.reset(Stream.RESET_NONE));
                 workers.execute(() -> download.run(stream));
             } catch (RejectedExecutionException e) {
                 stream.reset(Stream.RESET_NONE);
@@ -135,8 +135,7 @@ public final class DagStreamClient {
         private final DagStream.Request request;
         private final Receiver<T> receiver;
         private final Semaphore bufferSlots = new Semaphore(MAX_GROUPS);
-        private @Nullable Stream open;
-        private boolean cancelled;
+        private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
 
         private Download(Content<T> form, DagStream.Request request, Receiver<T> receiver) {
             this.form = form;
@@ -146,29 +145,7 @@ public final class DagStreamClient {
 
         /** Cancels the download. The receiver is still notified of its end. Thread-safe. */
         public void cancel() {
-            Stream stream;
-            synchronized (this) {
-                cancelled = true;
-                stream = open;
-            }
-            if (stream != null) {
-                stream.reset(Stream.RESET_NONE);
-            }
-        }
-
-        private void opened(Stream stream) {
-            boolean late;
-            synchronized (this) {
-                open = stream;
-                late = cancelled;
-            }
-            if (late) {
-                stream.reset(Stream.RESET_NONE);
-            }
-        }
-
-        private synchronized boolean isCancelled() {
-            return cancelled;
+            cancelled.complete(true);
         }
 
         private void run(Stream stream) {
@@ -184,7 +161,7 @@ public final class DagStreamClient {
                 // The peer may be busy or offline, which is not a fault.
                 LOG.debug("a stream of {} ended: {}", stream.remotePeer(), e.getMessage());
             } catch (IOException e) {
-                fault = isCancelled() ? "" : "the stream failed: " + e.getMessage();
+                fault = cancelled.isDone() ? "" : "the stream failed: " + e.getMessage();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (RejectedExecutionException e) {
@@ -218,7 +195,7 @@ public final class DagStreamClient {
             }
             lane.execute(() -> {
                 try {
-                    if (!isCancelled()) {
+                    if (!cancelled.isDone()) {
                         receiver.received(group);
                     }
                 } finally {

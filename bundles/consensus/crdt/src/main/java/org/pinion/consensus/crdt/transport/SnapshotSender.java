@@ -15,12 +15,11 @@ package org.pinion.consensus.crdt.transport;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Waits;
 import org.pinion.consensus.crdt.store.CrdtRows;
 import org.pinion.consensus.crdt.store.PrunedNodes;
 import org.pinion.consensus.crdt.store.SnapshotRows;
@@ -29,7 +28,7 @@ import org.pinion.spi.datastore.Datastore;
 
 /** Sends {@link org.pinion.consensus.crdt.store.SnapshotRows} to a peer that wants a pruned node, and an empty response to any other. Thread-safe. */
 public final class SnapshotSender {
-    private static final int PATIENCE_SECONDS = 10;
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Supplier<@Nullable Datastore> store;
     private final Supplier<CompletableFuture<@Nullable SnapshotRows>> snapshots;
@@ -55,7 +54,7 @@ public final class SnapshotSender {
             return 0;
         }
         int[] sent = {0};
-        try (SnapshotRows rows = open()) {
+        try (SnapshotRows rows = Waits.awaitOrCancel(snapshots.get(), PATIENCE, "opening the snapshot")) {
             if (rows != null) {
                 rows.writeTo(row -> {
                     DagStream.writeFrame(out, SnapshotRows.encode(row));
@@ -64,19 +63,5 @@ public final class SnapshotSender {
             }
         }
         return sent[0];
-    }
-
-    private @Nullable SnapshotRows open() throws IOException {
-        CompletableFuture<@Nullable SnapshotRows> opening = snapshots.get();
-        try {
-            return opening.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            opening.cancel(false);
-            throw new IOException("interrupted", e);
-        } catch (ExecutionException | TimeoutException e) {
-            opening.cancel(false);
-            throw new IOException("the snapshot cannot be opened: " + e, e);
-        }
     }
 }

@@ -158,7 +158,7 @@ class ConcurrentUnpinsTest {
         compact(other, 0);
         mover.write(MOVE, "moved");
         compact(mover, 0);
-        other.replica.snapshotMerge().merge(rows(mover));
+        other.replica.snapshotMerge(null).merge(rows(mover));
         assertThat(other.names()).isEmpty();
     }
 

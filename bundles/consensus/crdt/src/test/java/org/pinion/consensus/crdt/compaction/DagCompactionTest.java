@@ -65,7 +65,7 @@ public class DagCompactionTest {
         compact(a, 0);
         assertThat(a.replica.set().elements(SetKey.of(TestReplica.SHARED))).hasSize(2);
         TestReplica late = new TestReplica();
-        assertThat(late.replica.snapshotMerge().merge(rows(a))).anyMatch(PinChange::conflicted);
+        assertThat(late.replica.snapshotMerge(null).merge(rows(a))).anyMatch(PinChange::conflicted);
         assertThat(late.names()).containsExactly("o", "twice");
     }
 
@@ -78,7 +78,7 @@ public class DagCompactionTest {
         a.write(Intent.REMOVE, "");
         b.write(Intent.MOVE, "moved");
         compact(b, 0);
-        assertThat(a.replica.snapshotMerge().merge(rows(b))).isEmpty();
+        assertThat(a.replica.snapshotMerge(null).merge(rows(b))).isEmpty();
         assertThat(a.replica.flushLog().nodes()).hasSize(1);
         compact(a, 0);
         assertThat(CrdtRows.REMOVALS.get(a.store, SetKey.of(TestReplica.SHARED)))
@@ -183,7 +183,7 @@ public class DagCompactionTest {
 
         private void take(TestReplica peer, TestReplica source) {
             List<Row> rows = rows(source);
-            SnapshotMerge intake = peer.replica.snapshotMerge();
+            SnapshotMerge intake = peer.replica.snapshotMerge(null);
             int done = 0;
             while (done < rows.size()) {
                 int next = Math.min(rows.size(), done + 1 + random.nextInt(12));
@@ -334,7 +334,7 @@ public class DagCompactionTest {
         compact(old, 3);
         TestReplica fresh = new TestReplica();
         fresh.merge(old.replica.heads().cids().get(0), old::block, true);
-        SnapshotMerge intake = fresh.replica.snapshotMerge();
+        SnapshotMerge intake = fresh.replica.snapshotMerge(null);
         List<Row> rows = rows(old);
         assertThat(rows).hasSizeLessThan(1000);
         fresh.changes.addAll(intake.merge(rows));
@@ -361,7 +361,7 @@ public class DagCompactionTest {
                     1, 'x'
                 })) {
             try {
-                peer.replica.snapshotMerge().merge(List.of(SnapshotRows.decode(frame)));
+                peer.replica.snapshotMerge(null).merge(List.of(SnapshotRows.decode(frame)));
             } catch (IllegalArgumentException e) {
                 reasons.add(Arrays.toString(frame) + e.getMessage());
             }

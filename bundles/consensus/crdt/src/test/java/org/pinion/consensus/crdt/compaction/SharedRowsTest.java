@@ -79,7 +79,7 @@ class SharedRowsTest {
         other.write(Intent.OPERATOR, "second");
         DagCompactionTest.compact(other, 0);
 
-        peer.replica.snapshotMerge().merge(DagCompactionTest.rows(other));
+        peer.replica.snapshotMerge(null).merge(DagCompactionTest.rows(other));
         assertThat(version()).containsExactly(3);
 
         peer.store.write(new WriteBatch().put(CrdtRows.VERSION, CrdtRows.REPAIRING_VERSION), Datastore.Durability.SYNC);

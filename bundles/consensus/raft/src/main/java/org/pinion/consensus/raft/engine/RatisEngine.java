@@ -381,23 +381,21 @@ public final class RatisEngine implements AutoCloseable {
                 .thenApply(done -> null);
     }
 
-    /** Transfers leadership. */
-    public CompletableFuture<Void> transferTo(PeerId next, Duration timeout) {
+    /**
+     * Transfers leadership.
+     *
+     * @param next null makes this peer a follower, which causes an election and works before the leader is ready
+     */
+    public CompletableFuture<Void> transferTo(@Nullable PeerId next, Duration timeout) {
+        RaftPeerId successor = next == null ? null : id(next);
         return reply(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        client, self, RatisFiles.GROUP, calls.incrementAndGet(), id(next), timeout.toMillis())))
+                        client, self, RatisFiles.GROUP, calls.incrementAndGet(), successor, timeout.toMillis())))
                 .thenApply(done -> null);
     }
 
     /** Returns true if this peer has won an election, but has yet to apply the entries before its term. */
     public boolean isLeaderWithoutBeingReady() {
         return division.getInfo().isLeader() && !isLeader();
-    }
-
-    /** Makes this peer a follower, which causes an election. Unlike a transfer, it works before the leader is ready. */
-    public CompletableFuture<Void> resign(Duration timeout) {
-        return reply(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        client, self, RatisFiles.GROUP, calls.incrementAndGet(), null, timeout.toMillis())))
-                .thenApply(done -> null);
     }
 
     @FunctionalInterface

@@ -393,7 +393,7 @@ public final class MemberManager {
     private CompletableFuture<Void> resign() {
         Duration longestTimeout = settings.heartbeatTimeout().plus(settings.electionTimeout());
         yieldsUntilNanos = executors.nanoTime() + longestTimeout.multipliedBy(3).toNanos();
-        return engine.resign(TRANSFER_TIMEOUT);
+        return engine.transferTo(null, TRANSFER_TIMEOUT);
     }
 
     /** Whether this peer has just resigned, and leaves the next election to the others. Thread-safe. */

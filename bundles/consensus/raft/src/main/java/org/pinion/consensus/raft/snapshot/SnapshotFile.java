@@ -35,6 +35,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.PinsetFile;
 import org.pinion.consensus.common.RecordChange;
@@ -139,20 +140,16 @@ public final class SnapshotFile {
 
     /** The rest of a checked file; the caller closes the stream. */
     private static Cursor<RecordChange> records(DataInputStream in) {
-        return new Cursor<>() {
-            @Override
-            public @Nullable RecordChange next() {
-                try {
-                    byte[] bytes = read(in);
-                    return bytes == null ? null : RecordChange.decode(ByteBuffer.wrap(bytes));
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }
-
-            @Override
-            public void close() {}
-        };
+        return Cursors.generate(
+                () -> {
+                    try {
+                        byte[] bytes = read(in);
+                        return bytes == null ? null : RecordChange.decode(ByteBuffer.wrap(bytes));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                () -> {});
     }
 
     /**
