@@ -140,8 +140,7 @@ final class BlockQueue implements Cursor<NodeWithMeta> {
             }
             return block;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "the add was interrupted", e);
+            throw Delivery.interrupted(e);
         } finally {
             lock.unlock();
         }

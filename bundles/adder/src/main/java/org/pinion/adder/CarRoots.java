@@ -99,8 +99,7 @@ final class CarRoots implements Roots {
             output.added(new Added(entry.path(), root, bytes, fileBytes, session.allocations()));
             return List.of(root);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ClusterException(ErrorCode.UNAVAILABLE, "the add was interrupted", e);
+            throw Delivery.interrupted(e);
         }
     }
 

@@ -212,13 +212,13 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
                         params.shard()
                                 ? new ShardedSession(ports, options, !params.noPin(), lines)
                                 : new PlainSession(ports, options, params, lookup(target, limit, denylist)),
+                        denylist,
                         limit,
                         params,
                         target::receive)) {
-            Session checked = DenylistSession.of(session, denylist);
             Roots builder = params.format().equals("car")
-                    ? new CarRoots(params, checked, lines, this::isHere, elsewhere)
-                    : new FileRoots(params, checked, lines, elsewhere.blocks(), hashes, entries);
+                    ? new CarRoots(params, session, lines, this::isHere, elsewhere)
+                    : new FileRoots(params, session, lines, elsewhere.blocks(), hashes, entries);
             List<Cid> roots = builder.of(source);
             direct.set(builder instanceof CarRoots car && car.isDirect());
             rootSizes.putAll(session.sizes(roots));

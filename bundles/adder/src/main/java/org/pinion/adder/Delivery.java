@@ -296,7 +296,7 @@ final class Delivery implements BlockSink, AutoCloseable {
         }
     }
 
-    private static ClusterException interrupted(InterruptedException e) {
+    static ClusterException interrupted(InterruptedException e) {
         Thread.currentThread().interrupt();
         return new ClusterException(ErrorCode.UNAVAILABLE, "the add was interrupted", e);
     }

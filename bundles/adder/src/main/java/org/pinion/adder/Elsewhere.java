@@ -58,7 +58,7 @@ record Elsewhere(Part<IpfsBlocks> blocks, Part<IpfsSwarm> swarm) {
         return found;
     }
 
-    private static boolean ended(CompletableFuture<?> stage, Duration atMost) throws InterruptedException {
+    static boolean ended(CompletableFuture<?> stage, Duration atMost) throws InterruptedException {
         try {
             stage.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
             return true;

@@ -15,6 +15,7 @@ package org.pinion.adder;
 
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.RandomAccess;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -46,9 +47,7 @@ final class LinkList extends AbstractList<Cid> implements RandomAccess {
 
     @Override
     public Cid get(int index) {
-        if (index < 0 || index >= size) {
-            throw new IndexOutOfBoundsException(index);
-        }
+        Objects.checkIndex(index, size);
         return Cid.ofBytes(Arrays.copyOfRange(bytes, start(index), ends[index]));
     }
 

@@ -19,13 +19,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.capacity.SizeLimit;
+import org.pinion.spi.denylist.Denylist;
 
-/** Counts the distinct bytes of each root of an add, and stops the add before a block would exceed the limit. For one thread. */
-final class MeteredSession extends ForwardingSession {
+/**
+ * Counts the distinct bytes of each root of an add, and stops the add before any peer gets a block that is blocked or
+ * would exceed the limit. For one thread.
+ */
+final class MeteredSession implements Session {
+    private final Session session;
+
+    /** Null if nothing is blocked. */
+    private final @Nullable Denylist denylist;
+
     private final SizeLimit limit;
     private final IntConsumer received;
     private final Map<Cid, Long> sizes = new HashMap<>();
@@ -34,8 +45,9 @@ final class MeteredSession extends ForwardingSession {
     private int rootsMade;
     private boolean exact;
 
-    MeteredSession(Session session, SizeLimit limit, AddParams params, IntConsumer received) {
-        super(session);
+    MeteredSession(Session session, Denylist denylist, SizeLimit limit, AddParams params, IntConsumer received) {
+        this.session = session;
+        this.denylist = denylist.isEmpty() ? null : denylist;
         this.received = received;
         this.limit = limit;
         // An archive can have more or fewer blocks than its root reaches, and inlined blocks do not pass a session.
@@ -45,12 +57,12 @@ final class MeteredSession extends ForwardingSession {
     @Override
     public void put(Block block, long cumulativeBytes) throws IOException {
         count(block.cid(), block.data().length);
-        super.put(block, cumulativeBytes);
+        session.put(block, cumulativeBytes);
     }
 
     @Override
     public List<Optional<RemoteLeases.Location>> locate(List<Cid> blocks) {
-        List<Optional<RemoteLeases.Location>> locations = super.locate(blocks);
+        List<Optional<RemoteLeases.Location>> locations = session.locate(blocks);
         exact &= locations.stream().flatMap(Optional::stream).noneMatch(RemoteLeases.Location::isCompleteAtAllHolders);
         return locations;
     }
@@ -58,10 +70,13 @@ final class MeteredSession extends ForwardingSession {
     @Override
     public void reuse(Cid cid, int blockBytes) {
         count(cid, blockBytes);
-        super.reuse(cid, blockBytes);
+        session.reuse(cid, blockBytes);
     }
 
     private void count(Cid cid, int blockBytes) {
+        if (denylist != null) {
+            denylist.check(cid);
+        }
         boolean full = seen.isFull();
         exact &= !full;
         if (full ? !seen.contains(cid) : seen.add(cid)) {
@@ -73,7 +88,7 @@ final class MeteredSession extends ForwardingSession {
 
     @Override
     public void root(Cid cid) throws IOException {
-        super.root(cid);
+        session.root(cid);
         sizes.put(cid, bytes);
         rootsMade++;
         seen = new CidSet();
@@ -84,5 +99,35 @@ final class MeteredSession extends ForwardingSession {
     Map<Cid, Long> sizes(List<Cid> roots) {
         // A folder that got more entries after its root was made has its blocks in several counts.
         return exact && rootsMade == roots.size() ? sizes : Map.of();
+    }
+
+    @Override
+    public void keepAlive() {
+        session.keepAlive();
+    }
+
+    @Override
+    public List<PeerId> allocations() {
+        return session.allocations();
+    }
+
+    @Override
+    public List<PeerId> holders() {
+        return session.holders();
+    }
+
+    @Override
+    public boolean takesTreeBlocks() {
+        return session.takesTreeBlocks();
+    }
+
+    @Override
+    public void finish(List<Cid> roots) throws IOException {
+        session.finish(roots);
+    }
+
+    @Override
+    public void close() {
+        session.close();
     }
 }

@@ -17,9 +17,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -123,14 +120,7 @@ final class ResendableStream {
 
     /** Waits for the result of an ended or broken stream; false after the timeout. */
     boolean awaitResult(Duration timeout) throws InterruptedException {
-        try {
-            destination.end().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (ExecutionException failed) {
-            return true;
-        } catch (TimeoutException late) {
-            return false;
-        }
+        return Elsewhere.ended(destination.end(), timeout);
     }
 
     /** Why an ended or broken stream was not stored; null if it was, or has no result yet. */

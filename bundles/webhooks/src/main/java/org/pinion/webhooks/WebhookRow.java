@@ -46,8 +46,9 @@ record WebhookRow(
     private static final String SEALED = "sealed";
 
     static WebhookRow sealed(WebhookTarget target, Sealer sealer) {
-        byte[] sealed =
-                sealer.seal(urlAndSecret(target).getBytes(StandardCharsets.UTF_8), context(target.name(), target.id()));
+        byte[] sealed = sealer.seal(
+                urlAndSecret(target.url(), target.secret()).getBytes(StandardCharsets.UTF_8),
+                context(target.name(), target.id()));
         return new WebhookRow(
                 target.name(),
                 target.id(),
@@ -60,10 +61,6 @@ record WebhookRow(
     }
 
     /** The two lines that are sealed. */
-    static String urlAndSecret(WebhookTarget target) {
-        return urlAndSecret(target.url(), target.secret());
-    }
-
     static String urlAndSecret(URI url, String secret) {
         return url + "\n" + secret;
     }

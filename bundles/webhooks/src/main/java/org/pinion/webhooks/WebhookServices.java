@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.pinion.ipld.multiformats.PeerId;
@@ -116,10 +115,5 @@ record WebhookServices(
             return CompletableFuture.failedFuture(
                     new ClusterException(ErrorCode.UNAVAILABLE, "the webhooks are busy or stopping; try again", e));
         }
-    }
-
-    /** For the continuation of work that the lane began. */
-    Executor backInLane() {
-        return lane::executeAlways;
     }
 }

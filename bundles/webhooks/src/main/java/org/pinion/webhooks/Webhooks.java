@@ -266,7 +266,7 @@ final class Webhooks implements PinsetListener {
                             history.add(services.nowMillis(), target, message, outcome);
                             return outcome;
                         },
-                        services.backInLane());
+                        services.lane()::executeAlways);
     }
 
     /** Stores the waiting changes and ends the targets' jobs. */

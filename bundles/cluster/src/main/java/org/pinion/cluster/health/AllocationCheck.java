@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ProblemCodes;
 import org.pinion.cluster.heartbeat.MemberSnapshots;
@@ -32,12 +31,12 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.config.internal.ClusterSettings;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
 import org.pinion.spi.health.internal.ClusterHealth;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.MemberState;
 
@@ -60,13 +59,13 @@ final class AllocationCheck implements ProblemSource {
             "ipfs-full",
             "high-water-reached");
 
-    private final Executors executors;
     private final Part<ClusterConfig> config;
     private final MemberSnapshots members;
     private final PinAllocator allocator;
     private final ClusterHealth health;
     private final Lane lane;
-    private volatile @Nullable Problem problem;
+    private final LastingProblem problem;
+    private volatile List<Problem> problems = List.of();
 
     /** The other peers' first metrics take a while, so failures are tolerated for longer until one probe has succeeded. */
     private Duration grace = MissingMetrics.GRACE_PERIOD;
@@ -74,12 +73,12 @@ final class AllocationCheck implements ProblemSource {
     private int failures;
 
     AllocationCheck(LocalPeer peer, PinAllocator allocator, ClusterHealth health) {
-        executors = peer.executors();
+        problem = new LastingProblem(ProblemCodes.ALLOCATION_IMPOSSIBLE, Duration.ZERO, peer.executors());
         config = peer.part(ClusterConfig.class);
         members = MemberSnapshots.of(peer);
         this.allocator = allocator;
         this.health = health;
-        lane = executors.lane("cluster.allocation.check", 1);
+        lane = peer.executors().lane("cluster.allocation.check", 1);
     }
 
     /** Called when the peer is operational. */
@@ -91,14 +90,11 @@ final class AllocationCheck implements ProblemSource {
         lane.schedule(ProblemJob.ROUND, this::check);
         Optional<String> failure = probe();
         failures = failure.isPresent() ? failures + 1 : 0;
-        Problem known = problem;
-        problem = failure.filter(any -> ProblemJob.ROUND.multipliedBy(failures).compareTo(grace) > 0 && !isExplained())
-                .map(reason -> new Problem(
-                        ProblemCodes.ALLOCATION_IMPOSSIBLE,
-                        "no peer can be chosen for a new pin, so every write with a replication factor fails: "
-                                + reason,
-                        known == null ? executors.clock().instant() : known.since()))
-                .orElse(null);
+        problems = problem.look(failure.filter(
+                        any -> ProblemJob.ROUND.multipliedBy(failures).compareTo(grace) > 0 && !isExplained())
+                .map(reason -> "no peer can be chosen for a new pin, so every write with a replication factor fails: "
+                        + reason)
+                .orElse(null));
     }
 
     private Optional<String> probe() {
@@ -132,8 +128,7 @@ final class AllocationCheck implements ProblemSource {
 
     @Override
     public List<Problem> problems() {
-        Problem now = problem;
-        return now == null ? List.of() : List.of(now);
+        return problems;
     }
 
     void close() {

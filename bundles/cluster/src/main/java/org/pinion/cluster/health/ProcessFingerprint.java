@@ -13,16 +13,17 @@
  */
 package org.pinion.cluster.health;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.pinion.ipld.multiformats.Varint;
+import org.pinion.ipld.dag.protobuf.ProtoMessage;
 import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.MessageReader;
 import org.pinion.libp2p.api.MessageWriter;
@@ -42,8 +43,6 @@ record ProcessFingerprint(String instance, Set<ByteBuffer> addresses) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int MAX_MESSAGE_BYTES = 64 * 1024;
     private static final int LISTEN_ADDRESSES = 2;
-    private static final int VARINT = 0;
-    private static final int LENGTH_DELIMITED = 2;
 
     ProcessFingerprint {
         addresses = Set.copyOf(addresses);
@@ -83,22 +82,11 @@ record ProcessFingerprint(String instance, Set<ByteBuffer> addresses) {
 
     /** Reads the one field that is needed from the protobuf message of identify. */
     private static Set<ByteBuffer> listenAddresses(byte[] identify) {
-        Set<ByteBuffer> addresses = new HashSet<>();
-        ByteBuffer in = ByteBuffer.wrap(identify);
-        while (in.hasRemaining()) {
-            long tag = Varint.read(in);
-            if ((tag & 7) == VARINT) {
-                Varint.read(in);
-            } else if ((tag & 7) == LENGTH_DELIMITED) {
-                byte[] value = new byte[Varint.readInt(in, in.remaining())];
-                in.get(value);
-                if (tag >>> 3 == LISTEN_ADDRESSES) {
-                    addresses.add(ByteBuffer.wrap(value));
-                }
-            } else {
-                throw new IllegalArgumentException("identify has no field of wire type " + (tag & 7));
-            }
+        try {
+            return Set.copyOf(
+                    ProtoMessage.bounded(identify, MAX_MESSAGE_BYTES).list(LISTEN_ADDRESSES, ByteBuffer::wrap));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return addresses;
     }
 }

@@ -26,15 +26,9 @@ record ClusterHostFigures(Host host, PubSub pubsub) implements FigureSource {
     @Override
     public List<Figure> figures() {
         List<Figure> all = new ArrayList<>();
-        long dialled = 0;
-        long accepted = 0;
-        for (Connection connection : host.connections()) {
-            if (connection.outbound()) {
-                dialled++;
-            } else {
-                accepted++;
-            }
-        }
+        List<Connection> open = List.copyOf(host.connections());
+        long dialled = open.stream().filter(Connection::outbound).count();
+        long accepted = open.size() - dialled;
         Figure connections = Figure.gauge("pinion_network_connections", "Open connections, by direction", dialled);
         all.add(connections.with("direction", "out"));
         all.add(Figure.gauge(connections.name(), connections.help(), accepted).with("direction", "in"));

@@ -52,10 +52,6 @@ final class PeerAddressBook {
         private Entry(int priority) {
             this.priority = priority;
         }
-
-        private int priority() {
-            return priority;
-        }
     }
 
     /**
@@ -107,7 +103,7 @@ final class PeerAddressBook {
     List<PeerId> peers() {
         return entries.entrySet().stream()
                 .sorted(Comparator.comparing((Map.Entry<PeerId, Entry> entry) -> !trusted.test(entry.getKey()))
-                        .thenComparingInt(entry -> entry.getValue().priority()))
+                        .thenComparingInt(entry -> entry.getValue().priority))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -15,10 +15,10 @@ package org.pinion.cluster.membership;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -34,6 +34,7 @@ import org.pinion.cluster.heartbeat.PeerDirectory;
 import org.pinion.cluster.heartbeat.PingValue;
 import org.pinion.cluster.host.RoutedHost;
 import org.pinion.cluster.joining.SecretAdmission;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
@@ -148,7 +149,10 @@ final class PeersService implements Peers {
         now.current().stream()
                 .filter(member -> !now.of(member).online())
                 .forEach(member -> answers.putIfAbsent(member, CompletableFuture.completedFuture(offline(member))));
-        return new Answers(answers.values().iterator());
+        // Each call has its own timeout.
+        Cursor<PeerInfo> inOrder =
+                Cursors.present(Cursor.of(List.copyOf(answers.values())), answer -> Optional.ofNullable(answer.join()));
+        return Cursors.generate(inOrder::next, () -> answers.values().forEach(answer -> answer.cancel(true)));
     }
 
     private List<PeerId> listed(Consensus running) {
@@ -189,25 +193,6 @@ final class PeersService implements Peers {
                     return RpcFailures.isUnauthorized(failure) ? null : failed(member, RpcFailures.reason(failure));
                 })
                 .toCompletableFuture();
-    }
-
-    /** The responses in the order of the members. Each call has its own timeout. */
-    private record Answers(Iterator<CompletableFuture<@Nullable PeerInfo>> waiting) implements Cursor<PeerInfo> {
-        @Override
-        public @Nullable PeerInfo next() {
-            while (waiting.hasNext()) {
-                PeerInfo info = waiting.next().join();
-                if (info != null) {
-                    return info;
-                }
-            }
-            return null;
-        }
-
-        @Override
-        public void close() {
-            waiting.forEachRemaining(call -> call.cancel(true));
-        }
     }
 
     @Override

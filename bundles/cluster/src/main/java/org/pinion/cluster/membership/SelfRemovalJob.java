@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.ClusterLog;
 import org.pinion.cluster.common.LocalPeer;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.Consensus;
@@ -74,20 +75,12 @@ final class SelfRemovalJob {
     <T> Cursor<T> outlasting(Cursor<T> response) {
         AtomicBoolean open = new AtomicBoolean(true);
         responses.incrementAndGet();
-        return new Cursor<>() {
-            @Override
-            public @Nullable T next() {
-                return response.next();
+        return Cursors.generate(response::next, () -> {
+            if (open.getAndSet(false)) {
+                responses.decrementAndGet();
             }
-
-            @Override
-            public void close() {
-                if (open.getAndSet(false)) {
-                    responses.decrementAndGet();
-                }
-                response.close();
-            }
-        };
+            response.close();
+        });
     }
 
     /** Starts the checks before the peer is ready, because a peer that was removed while offline never becomes ready. */

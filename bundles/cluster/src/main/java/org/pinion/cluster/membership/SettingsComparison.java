@@ -14,7 +14,6 @@
 package org.pinion.cluster.membership;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -64,15 +63,11 @@ final class SettingsComparison {
     private static List<SettingDifference> compare(SortedMap<String, String> here, SharedSettings there) {
         TreeSet<String> keys = new TreeSet<>(here.keySet());
         keys.addAll(there.values().keySet());
-        List<SettingDifference> differences = new ArrayList<>();
-        for (String key : keys) {
-            String ours = here.getOrDefault(key, "");
-            String theirs = there.values().getOrDefault(key, "");
-            if (!ours.equals(theirs)) {
-                differences.add(new SettingDifference(key, ours, theirs));
-            }
-        }
-        return differences;
+        return keys.stream()
+                .map(key -> new SettingDifference(
+                        key, here.getOrDefault(key, ""), there.values().getOrDefault(key, "")))
+                .filter(one -> !one.here().equals(one.there()))
+                .toList();
     }
 
     private static ClusterException explained(PeerId peer, Throwable failure) {

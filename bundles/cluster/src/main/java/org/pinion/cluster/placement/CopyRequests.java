@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.pinion.cluster.common.Futures;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.VerifiedStatuses;
 import org.pinion.common.BoundedMap;
@@ -94,9 +95,7 @@ final class CopyRequests {
         }
         List<CompletableFuture<CopyReport>> reports =
                 cids.stream().map(cid -> askOne(self, cid, isDirect(cid))).toList();
-        Waits.await(CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new)), TIMEOUT, "checking copies");
-        return new Response(
-                reports.stream().map(report -> report.getNow(CopyReport.NONE)).toList());
+        return new Response(Waits.await(Futures.all(reports), TIMEOUT, "checking copies"));
     }
 
     /** It is read before the status, which is then about that version or a later one. */

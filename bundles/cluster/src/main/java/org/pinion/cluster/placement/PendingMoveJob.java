@@ -14,6 +14,7 @@
 package org.pinion.cluster.placement;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cluster.common.Futures;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.common.Backoff;
 import org.pinion.ipld.multiformats.Cid;
@@ -120,15 +122,9 @@ final class PendingMoveJob {
         List<CompletableFuture<Boolean>> steps =
                 batch.stream().map(row -> advance(run, row)).toList();
         Cid last = batch.get(batch.size() - 1).key();
-        return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+        return Futures.all(steps)
                 .thenComposeAsync(
-                        all -> {
-                            long left = steps.stream()
-                                    .filter(step -> !step.getNow(false))
-                                    .count();
-                            return pass(run, last, unfinished + left);
-                        },
-                        run.executor());
+                        over -> pass(run, last, unfinished + Collections.frequency(over, false)), run.executor());
     }
 
     /** Completes with whether the move is over and its row deleted, and never fails. */

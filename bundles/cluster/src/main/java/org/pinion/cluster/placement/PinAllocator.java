@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.cluster.common.LocalPeer;
-import org.pinion.cluster.common.Registrations;
 import org.pinion.cluster.heartbeat.ClusterMembership;
 import org.pinion.cluster.heartbeat.ComponentSwaps;
 import org.pinion.cluster.heartbeat.FullPeers;
@@ -105,10 +104,6 @@ public final class PinAllocator implements Placement {
     /** Sets the source of the filters, which is asked at every allocation because filters come and go. */
     public void filterWith(Supplier<List<AllocationFilter>> registered) {
         filters = registered;
-    }
-
-    void register(Registrations services) {
-        services.add(Placement.class, this);
     }
 
     @Override

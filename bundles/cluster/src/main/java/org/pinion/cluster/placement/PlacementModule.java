@@ -17,6 +17,7 @@ import org.pinion.cluster.common.ConsensusGateway;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.Registrations;
 import org.pinion.spi.pintracker.ReplicaCheck;
+import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.ReplicaMover;
 
 /** Assembles this package: allocation, the mover, and what the replica controller needs of them. */
@@ -40,7 +41,7 @@ public final class PlacementModule {
     }
 
     public void register(Registrations services) {
-        allocator.register(services);
+        services.add(Placement.class, allocator);
         mover.survey().serve();
         services.add(ReplicaCheck.class, mover.survey());
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.pinion.cluster.common.Futures;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.ReceiptSupport;
 import org.pinion.cluster.common.Registrations;
@@ -158,11 +159,6 @@ public final class CopyStoreService implements CopyStore {
                         .map(fragment -> queries.send(holder, StoreProtocol.STORE, fragment)
                                 .thenApply(PeerOutcome::orThrow))
                         .toList();
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> StoreProtocol.refusals(
-                        batch,
-                        responses.stream()
-                                .map(response -> response.getNow(StoreProtocol.INCOMPLETE))
-                                .toList()));
+        return Futures.all(responses).thenApply(all -> StoreProtocol.refusals(batch, all));
     }
 }

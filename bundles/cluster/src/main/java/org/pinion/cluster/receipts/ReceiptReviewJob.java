@@ -14,7 +14,6 @@
 package org.pinion.cluster.receipts;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +32,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Lane;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.ProblemSource;
+import org.pinion.spi.health.internal.LastingProblem;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.internal.CopyStore.Receipt;
 import org.pinion.toolkit.internal.NodeReceipts;
@@ -72,6 +72,7 @@ final class ReceiptReviewJob implements ProblemSource {
     private final ReleaseCheck check;
     private final MissedPins missed;
     private final Job job;
+    private final LastingProblem problem;
     private final ReceiptProofs proofs;
     private final AtomicBoolean hasNews = new AtomicBoolean();
     private final Map<Receipt, Seen> seen = new HashMap<>();
@@ -86,6 +87,7 @@ final class ReceiptReviewJob implements ProblemSource {
     ReceiptReviewJob(LocalPeer local, Lane timers) {
         executors = local.executors();
         node = local.part(NodeReceipts.class);
+        problem = new LastingProblem(ProblemCodes.RECEIPTS_STUCK, Duration.ZERO, executors);
         check = new ReleaseCheck(local);
         missed = new MissedPins(local);
         job = local.job("receipts.review", JobScope.EVERY_PEER).debounce(BATCH).build(run -> review());
@@ -235,20 +237,14 @@ final class ReceiptReviewJob implements ProblemSource {
                 .filter(one ->
                         !one.getValue().obstacle.isEmpty() && now - one.getValue().eligibleNanos >= STUCK.toNanos())
                 .toList();
-        Instant since = problems.isEmpty()
-                ? executors.clock().instant()
-                : problems.get(0).since();
-        problems = stuck.stream()
+
+        problems = problem.look(stuck.stream()
                 .min(Comparator.comparingLong(one -> one.getValue().eligibleNanos - now))
-                .map(oldest -> new Problem(
-                        ProblemCodes.RECEIPTS_STUCK,
-                        "this peer has kept the content of " + stuck.size()
-                                + " finished writes under receipts for over "
-                                + STUCK.toMinutes() + " minutes, and cannot free it if it is deleted; the oldest is "
-                                + oldest.getKey().root() + ": " + oldest.getValue().obstacle,
-                        since))
-                .stream()
-                .toList();
+                .map(oldest -> "this peer has kept the content of " + stuck.size()
+                        + " finished writes under receipts for over "
+                        + STUCK.toMinutes() + " minutes, and cannot free it if it is deleted; the oldest is "
+                        + oldest.getKey().root() + ": " + oldest.getValue().obstacle)
+                .orElse(null));
     }
 
     @Override

@@ -35,15 +35,7 @@ record ExcludedFollowers(Part<MemberSnapshots> members) {
         peers.replaceAll((peer, status) -> {
             MemberState state = snapshot.of(peer);
             return isFetching(status) && state.role() == MemberState.Role.FOLLOWER && !state.mayHoldContent()
-                    ? new PeerPinStatus(
-                            status.peername(),
-                            status.ipfsPeerId(),
-                            status.ipfsAddresses(),
-                            TrackerStatus.REMOTE,
-                            status.timestamp(),
-                            "",
-                            0,
-                            false)
+                    ? PendingPins.shownAs(TrackerStatus.REMOTE, status)
                     : status;
         });
         return new GlobalPinInfo(

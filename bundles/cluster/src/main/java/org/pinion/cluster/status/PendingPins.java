@@ -131,16 +131,19 @@ final class PendingPins {
 
     /** A status that says {@code pin_queued} in place of {@code unpinned}. */
     static PeerPinStatus queued(PeerPinStatus status) {
-        return status.status() != TrackerStatus.UNPINNED
-                ? status
-                : new PeerPinStatus(
-                        status.peername(),
-                        status.ipfsPeerId(),
-                        status.ipfsAddresses(),
-                        TrackerStatus.PIN_QUEUED,
-                        status.timestamp(),
-                        "",
-                        0,
-                        false);
+        return status.status() == TrackerStatus.UNPINNED ? shownAs(TrackerStatus.PIN_QUEUED, status) : status;
+    }
+
+    /** The row of the same peer with another state, and without an error or attempts. */
+    static PeerPinStatus shownAs(TrackerStatus state, PeerPinStatus status) {
+        return new PeerPinStatus(
+                status.peername(),
+                status.ipfsPeerId(),
+                status.ipfsAddresses(),
+                state,
+                status.timestamp(),
+                "",
+                0,
+                false);
     }
 }

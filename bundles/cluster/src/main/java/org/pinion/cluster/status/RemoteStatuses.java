@@ -15,7 +15,7 @@ package org.pinion.cluster.status;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.spi.PinInfo;
@@ -48,10 +48,10 @@ public final class RemoteStatuses {
 
     /** The statuses that match a filter, in the order in which the peer sends them. */
     public Cursor<PinInfo> statusAll(StatusFilter filter) {
-        Supplier<Cursor<PinInfo>> oneByOne = () -> open(RpcMethods.TRACKER_STATUS_ALL, Cursor.of(List.of(filter)));
+        Cursor<StatusFilter> argument = Cursor.of(List.of(filter));
         return runsPinion
-                ? new BatchedStatusCursor(open(RpcMethods.TRACKER_STATUS_ROWS, Cursor.of(List.of(filter))), oneByOne)
-                : oneByOne.get();
+                ? Cursors.flatMap(open(RpcMethods.TRACKER_STATUS_ROWS, argument), batch -> Cursor.of(batch.rows()))
+                : open(RpcMethods.TRACKER_STATUS_ALL, argument);
     }
 
     /** Makes the peer retry its failed pins, and returns their statuses in the order in which it sends them. */

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.pinion.cluster.common.Futures;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.VerifiedStatuses;
 import org.pinion.cluster.receipts.ReceiptProofs;
@@ -80,12 +81,8 @@ final class CopySubscriptions {
         List<CompletableFuture<HolderReport>> reports = request.cids().stream()
                 .map(cid -> report(caller, cid, roots.contains(cid)))
                 .toList();
-        Waits.await(
-                CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new)),
-                WatchProtocol.TIMEOUT,
-                "checking copies");
         return new WatchProtocol.ReportBatch(
-                reports.stream().map(report -> report.getNow(HolderReport.NONE)).toList());
+                Waits.await(Futures.all(reports), WatchProtocol.TIMEOUT, "checking copies"));
     }
 
     /** The subscription precedes the status, so that no change falls between them. */

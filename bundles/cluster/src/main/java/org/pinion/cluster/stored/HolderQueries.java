@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.pinion.cluster.common.Futures;
 import org.pinion.cluster.common.LocalPeer;
 import org.pinion.cluster.common.RpcFailures;
 import org.pinion.cluster.common.VerifiedStatuses;
@@ -95,15 +96,11 @@ final class HolderQueries {
     }
 
     private CompletionStage<List<HolderReport>> askEach(PeerId peer, List<Cid> batch) {
-        List<CompletableFuture<HolderReport>> reports = batch.stream()
+        return Futures.all(batch.stream()
                 .map(cid -> statuses.of(peer, cid, WatchProtocol.TIMEOUT)
                         .handle((info, failure) -> HolderReport.of(info, false, false))
                         .toCompletableFuture())
-                .toList();
-        return CompletableFuture.allOf(reports.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> reports.stream()
-                        .map(report -> report.getNow(HolderReport.NONE))
-                        .toList());
+                .toList());
     }
 
     private void deliver(List<Consumer<HolderReport>> callers, HolderReport report) {

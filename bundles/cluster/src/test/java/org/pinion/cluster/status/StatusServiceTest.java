@@ -45,7 +45,6 @@ import org.pinion.spi.StatusFilter;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.rpc.RpcException;
-import org.pinion.spi.rpc.StatusRows;
 
 class StatusServiceTest {
     private final Fakes fakes = new Fakes();
@@ -82,24 +81,13 @@ class StatusServiceTest {
     }
 
     @Test
-    void peerOfOursThatDoesNotKnowGroupsIsAskedForSingleRows() {
-        RpcException unknown = new RpcException(RpcException.Kind.SERVER, "rpc: can't find method StatusRows");
-        Cursor<PinInfo> rows = new BatchedStatusCursor(
-                failing(unknown), () -> Cursor.of(List.of(info(peer(2), 1, TrackerStatus.PINNED))));
-        assertThat(Fakes.drain(rows)).extracting(PinInfo::cid).containsExactly(cid(1));
-    }
-
-    @Test
     void otherFailuresOfGroupsAreTold() {
         RpcException gone = new RpcException(RpcException.Kind.CLIENT, "gone");
-        Cursor<PinInfo> rows = new BatchedStatusCursor(failing(gone), Cursor::empty);
-        assertThatThrownBy(rows::next).isSameAs(gone);
-    }
-
-    private static Cursor<StatusRows> failing(RpcException failure) {
-        return Cursor.of(List.of(1)).map(any -> {
-            throw failure;
+        fakes.rpc.answers.put(peer(2), method -> {
+            throw gone;
         });
+        RemoteStatuses remote = new RemoteStatuses(fakes.rpc, fakes.peer.host().get(), peer(2));
+        assertThatThrownBy(() -> remote.statusAll(StatusFilter.ALL).next()).isSameAs(gone);
     }
 
     @Test
