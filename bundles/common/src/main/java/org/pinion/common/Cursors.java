@@ -96,6 +96,13 @@ public final class Cursors {
         return page;
     }
 
+    /** Reads a cursor to its end, closes it, and returns the number of its values. */
+    public static long count(Cursor<?> values) {
+        AtomicLong count = new AtomicLong();
+        values.forEach(value -> count.incrementAndGet());
+        return count.get();
+    }
+
     /** The results of a function that are present. */
     public static <T, R> Cursor<R> present(Cursor<T> values, Function<T, Optional<R>> function) {
         return values.map(function).filter(Optional::isPresent).map(Optional::orElseThrow);

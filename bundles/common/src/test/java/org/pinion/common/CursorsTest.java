@@ -15,6 +15,7 @@ package org.pinion.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,15 @@ class CursorsTest {
     private final AtomicInteger read = new AtomicInteger();
     private final AtomicInteger closed = new AtomicInteger();
     private final Cursor<Integer> numbers = Cursors.generate(read::incrementAndGet, closed::incrementAndGet);
+
+    @Test
+    void countsTheValuesAndClosesTheCursor() {
+        AtomicBoolean closed = new AtomicBoolean();
+        Cursor<String> three = Cursors.limit(Cursors.generate(() -> "value", () -> closed.set(true)), 3);
+
+        assertThat(Cursors.count(three)).isEqualTo(3);
+        assertThat(closed).isTrue();
+    }
 
     @Test
     void aLimitedCursorReadsNoMoreAndIsFollowedByOneValue() {

@@ -19,11 +19,11 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.flow.Cursor;
@@ -55,7 +55,7 @@ final class PinExport {
         Deque<CompletableFuture<Part>> parts = new ArrayDeque<>();
         boolean isLast = false;
         while (!isLast) {
-            List<Row> read = next(rows);
+            List<Row> read = Cursors.nextPage(rows, PINS_PER_PART);
             isLast = read.size() < PINS_PER_PART;
             if (parts.size() < partsAhead && !isLast) {
                 parts.add(CompletableFuture.supplyAsync(() -> part(read)));
@@ -68,18 +68,6 @@ final class PinExport {
             }
         }
         return count;
-    }
-
-    private static List<Row> next(Cursor<Row> rows) {
-        List<Row> some = new ArrayList<>(PINS_PER_PART);
-        while (some.size() < PINS_PER_PART) {
-            Row row = rows.next();
-            if (row == null) {
-                break;
-            }
-            some.add(row);
-        }
-        return some;
     }
 
     private Part part(List<Row> rows) {

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore;
@@ -81,7 +82,7 @@ public final class PinsCheck implements OfflineCheck {
         if (counted != pins) {
             found(findings, "the number of pins is " + pins + ", not " + counted, repair);
         }
-        long left = count(store) - (rows - missing);
+        long left = countIndexRows(store) - (rows - missing);
         if (missing > 0 || left > 0) {
             found(findings, missing + " rows of indexes are missing, " + left + " belong to no pin", repair);
         }
@@ -109,19 +110,13 @@ public final class PinsCheck implements OfflineCheck {
         }
     }
 
-    private static long count(Datastore store) {
-        long count = 0;
-        try (Cursor<Row> all = store.scan(Space.INDEX, START, null)) {
-            for (Row row = all.next(); row != null; row = all.next()) {
-                byte kind = row.key().length == 0 ? 0 : row.key()[0];
-                if (kind != GroupRows.TOTALS.prefix()[0]
-                        && kind != GroupRows.MEMBERS.prefix()[0]
-                        && kind != ChangeLog.ENTRIES.prefix()[0]) {
-                    count++;
-                }
-            }
-        }
-        return count;
+    private static long countIndexRows(Datastore store) {
+        return Cursors.count(store.scan(Space.INDEX, START, null).filter(row -> {
+            byte kind = row.key().length == 0 ? 0 : row.key()[0];
+            return kind != GroupRows.TOTALS.prefix()[0]
+                    && kind != GroupRows.MEMBERS.prefix()[0]
+                    && kind != ChangeLog.ENTRIES.prefix()[0];
+        }));
     }
 
     private void makeAgain(Datastore store, long pins) {

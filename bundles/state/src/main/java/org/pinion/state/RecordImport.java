@@ -28,12 +28,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.json.model.records.ImportedRecords;
 import org.pinion.spi.ClusterException;
@@ -81,7 +79,7 @@ final class RecordImport {
             Set<String> checked =
                     checks.stream().flatMap(check -> check.tables().stream()).collect(Collectors.toSet());
             // This pass also finds an invalid line before anything is written.
-            read(spool, line -> {
+            rows(spool).forEach(line -> {
                 requireCheck(line.table(), checked);
                 policies.learn(line.table(), line.key(), line.value());
             });
@@ -129,8 +127,7 @@ final class RecordImport {
             TablePolicies policies,
             Map<List<String>, ClusterRecord> overrides,
             List<RestoreCheck.Verdict> verdicts,
-            boolean dryRun)
-            throws IOException {
+            boolean dryRun) {
         TableRestore restore = new TableRestore(policies);
         Predicate<ClusterRecord> isLeftOut =
                 row -> verdicts.stream().anyMatch(verdict -> verdict.leavesOut().test(row));
@@ -144,7 +141,7 @@ final class RecordImport {
                 await(inFlight.remove());
             }
         };
-        read(file, line -> {
+        rows(file).forEach(line -> {
             if (isLeftOut.test(line)) {
                 restore.leaveOut(line);
             } else if (!closesApis(policies, line.table())
@@ -155,7 +152,7 @@ final class RecordImport {
         awaitAll(inFlight);
         overrides.values().stream().filter(isLeftOut.negate()).forEach(row -> write.accept(row, true));
         awaitAll(inFlight);
-        read(file, line -> {
+        rows(file).forEach(line -> {
             if (closesApis(policies, line.table())) {
                 write.accept(line, false);
             }
@@ -185,35 +182,16 @@ final class RecordImport {
         return rows;
     }
 
-    /** Closing the cursor closes the file. */
     private static Cursor<ClusterRecord> rowsOf(Path file, String table) {
-        try {
-            InputStream in = Files.newInputStream(file);
-            Cursor<ClusterRecord> rows =
-                    new JsonRecordText().read(in).filter(line -> line.table().equals(table));
-            return new Cursor<>() {
-                @Override
-                public @Nullable ClusterRecord next() {
-                    return rows.next();
-                }
-
-                @Override
-                public void close() {
-                    try (in) {
-                        rows.close();
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                }
-            };
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return rows(file).filter(line -> line.table().equals(table));
     }
 
-    private static void read(Path file, Consumer<ClusterRecord> reader) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            new JsonRecordText().read(in).forEach(reader);
+    /** Closing the cursor closes its parser, and with it the file. */
+    private static Cursor<ClusterRecord> rows(Path file) {
+        try {
+            return new JsonRecordText().read(Files.newInputStream(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

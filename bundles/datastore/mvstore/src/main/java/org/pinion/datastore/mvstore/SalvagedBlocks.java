@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pinion.common.Cursors;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
@@ -37,13 +38,7 @@ final class SalvagedBlocks implements RecoveredBlocks {
 
     /** Counts the rows; call it once, when the store has opened. */
     synchronized void load() {
-        long rows = 0;
-        try (Cursor<byte[]> all = scan(new byte[0])) {
-            while (all.next() != null) {
-                rows++;
-            }
-        }
-        count = rows;
+        count = Cursors.count(scan(new byte[0]));
     }
 
     private Cursor<byte[]> scan(byte[] from) {

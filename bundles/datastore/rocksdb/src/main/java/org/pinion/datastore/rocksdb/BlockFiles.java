@@ -17,7 +17,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -28,6 +27,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.StoreDisks;
@@ -302,26 +302,7 @@ final class BlockFiles implements StoreDisks {
 
     @Override
     public Cursor<byte[]> unavailableBlocks() {
-        Iterator<Segment> segments = catalog.all().iterator();
-        return new Cursor<>() {
-            private Cursor<byte[]> current = Cursor.empty();
-
-            @Override
-            public byte @Nullable [] next() {
-                byte[] key = current.next();
-                while (key == null && segments.hasNext()) {
-                    current.close();
-                    current = unavailableIn(segments.next());
-                    key = current.next();
-                }
-                return key;
-            }
-
-            @Override
-            public void close() {
-                current.close();
-            }
-        };
+        return Cursors.flatMap(Cursor.of(catalog.all()), this::unavailableIn);
     }
 
     private Cursor<byte[]> unavailableIn(Segment segment) {

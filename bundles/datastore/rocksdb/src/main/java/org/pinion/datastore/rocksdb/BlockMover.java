@@ -64,12 +64,11 @@ final class BlockMover {
     }
 
     /**
-     * Moves blocks out of their files, and returns the places that are still in use because they cannot be read.
+     * Moves blocks out of their files. One that cannot be read keeps its place.
      *
      * @param reserve see {@link SegmentWriter#append}
      */
-    List<Place> move(List<Placed> blocks, @Nullable BlockDisk reserve) throws IOException {
-        List<Place> left = new ArrayList<>();
+    void move(List<Placed> blocks, @Nullable BlockDisk reserve) throws IOException {
         List<Placed> originals = new ArrayList<>();
         List<Place> copies = new ArrayList<>();
         try {
@@ -78,9 +77,7 @@ final class BlockMover {
                     continue;
                 }
                 Content content = read(block.key(), block.place());
-                if (content == null) {
-                    left.add(block.place());
-                } else {
+                if (content != null) {
                     copies.addAll(writer.append(List.of(content), reserve));
                     originals.add(block);
                 }
@@ -89,7 +86,6 @@ final class BlockMover {
             // Copies that were made before the disks filled up would otherwise be garbage.
             switchPlaces(originals, copies);
         }
-        return left;
     }
 
     /** A corrupt block is copied with its old checksum, so that it stays corrupt but does not hold up its file. */

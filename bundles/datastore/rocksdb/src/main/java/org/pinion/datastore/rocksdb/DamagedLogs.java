@@ -14,7 +14,6 @@
 package org.pinion.datastore.rocksdb;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -23,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.FileLayer.Access;
+import org.pinion.spi.datastore.internal.DurableFiles;
 import org.pinion.spi.datastore.internal.StoreFolder;
 import org.pinion.spi.datastore.internal.SyncMark;
 
@@ -74,10 +74,7 @@ final class DamagedLogs {
             if (name.contains(".")) {
                 Files.createLink(copy.resolve(name), file);
             } else {
-                try (RandomAccessFile written = new RandomAccessFile(
-                        Files.copy(file, copy.resolve(name)).toFile(), "rw")) {
-                    written.getFD().sync();
-                }
+                DurableFiles.sync(Files.copy(file, copy.resolve(name)));
             }
         }
         PackFiles.preserve(folder, DiskIdentity.disksOf(folder, settings).values(), copy);

@@ -56,7 +56,7 @@ final class DiskReport {
             }
         }
         String failures = String.join("; ", named);
-        String files = store.missingFiles();
+        String files = store.disks().describeDamage();
         String move = store.moveFailure();
         List<Problem> all = new ArrayList<>(
                 failed.look(

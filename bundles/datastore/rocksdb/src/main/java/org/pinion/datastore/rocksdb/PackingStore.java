@@ -198,12 +198,6 @@ final class PackingStore extends ForwardingDatastore implements OpenDatastore, P
         schedule(true);
     }
 
-    /** One line about the missing or truncated files that still cost blocks; null if none is known. */
-    @Nullable
-    String missingFiles() {
-        return files.describeDamage();
-    }
-
     /** Why a drain, conversion or compaction does not get on; null if nothing has failed. */
     @Nullable
     String moveFailure() {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.pinion.common.Cursors;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
@@ -47,21 +48,11 @@ final class RecoveredRows implements RecoveredBlocks {
         this.setAside = setAside;
         this.discarding = discarding;
         long stored = PackRows.numberAt(catalog.rows(), COUNT, -1);
-        count = stored < 0 ? count(catalog.rows()) : stored;
+        count = stored < 0 ? Cursors.count(scan(catalog.rows(), new byte[0])) : stored;
     }
 
     private static Cursor<byte[]> scan(Datastore rows, byte[] from) {
         return CorruptDataException.skipIn(KEYS.scan(rows, from, null)).map(Column.Entry::key);
-    }
-
-    private static long count(Datastore rows) {
-        long count = 0;
-        try (Cursor<byte[]> all = scan(rows, new byte[0])) {
-            while (all.next() != null) {
-                count++;
-            }
-        }
-        return count;
     }
 
     /** Protects a block in a closed store, which then needs {@link #forgetCount}. */

@@ -97,15 +97,10 @@ final class RocksCursor implements Cursor<Row> {
     }
 
     private static boolean isWide(byte[] from, byte @Nullable [] to) {
-        if (to == null || from.length < NARROW_PREFIX_BYTES || to.length < NARROW_PREFIX_BYTES) {
-            return true;
-        }
-        for (int i = 0; i < NARROW_PREFIX_BYTES; i++) {
-            if (from[i] != to[i]) {
-                return true;
-            }
-        }
-        return false;
+        return to == null
+                || from.length < NARROW_PREFIX_BYTES
+                || to.length < NARROW_PREFIX_BYTES
+                || !Arrays.equals(from, 0, NARROW_PREFIX_BYTES, to, 0, NARROW_PREFIX_BYTES);
     }
 
     @Override

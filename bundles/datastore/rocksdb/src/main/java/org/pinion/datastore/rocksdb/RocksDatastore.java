@@ -163,7 +163,7 @@ final class RocksDatastore extends ForwardingDatastore
 
     @Override
     public Cursor<Long> beginScrub() {
-        return new TableScrub(store.engine());
+        return TableScrub.of(store.engine());
     }
 
     @Override

@@ -125,11 +125,6 @@ final class StoreMaintenance {
                 .orElse(files.usage().describeOverflow());
     }
 
-    /** As {@link #tick(Executor)}, with all probes on the caller's thread. */
-    void tick() {
-        tick(Runnable::run);
-    }
-
     /** Probes the disks and some files, and lets waiting work go on. Called every few seconds; waits for no step. */
     void tick(Executor prober) {
         files.readAhead().clear();

@@ -14,8 +14,6 @@
 package org.pinion.datastore.rocksdb;
 
 import java.nio.file.Path;
-import java.util.Iterator;
-import org.jspecify.annotations.Nullable;
 import org.pinion.spi.flow.Cursor;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
@@ -25,21 +23,15 @@ import org.rocksdb.SstFileReader;
  * Verifies the checksums of the table files, one file a call. RocksDB can neither bypass its block cache for a read nor
  * empty it, so each file gets a reader of its own. Blobs and packs are never in that cache. Not thread-safe.
  */
-final class TableScrub implements Cursor<Long> {
-    private final RocksStore store;
-    private final Iterator<Path> tables;
+final class TableScrub {
+    private TableScrub() {}
 
-    TableScrub(RocksStore store) {
-        this.store = store;
-        tables = store.tables().iterator();
+    /** Each value is the size in bytes of the table that was verified for it. */
+    static Cursor<Long> of(RocksStore store) {
+        return Cursor.of(store.tables()).map(table -> scrub(store, table));
     }
 
-    @Override
-    public @Nullable Long next() {
-        if (!tables.hasNext()) {
-            return null;
-        }
-        Path table = tables.next();
+    private static long scrub(RocksStore store, Path table) {
         try {
             verify(table);
         } catch (RocksDBException e) {
@@ -70,7 +62,4 @@ final class TableScrub implements Cursor<Long> {
             reader.verifyChecksum();
         }
     }
-
-    @Override
-    public void close() {}
 }

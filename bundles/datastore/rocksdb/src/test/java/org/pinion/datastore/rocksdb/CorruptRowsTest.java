@@ -115,7 +115,7 @@ class CorruptRowsTest {
 
     private long scrub() {
         long bytes = 0;
-        try (Cursor<Long> tables = new TableScrub(store.engine())) {
+        try (Cursor<Long> tables = TableScrub.of(store.engine())) {
             for (Long read = tables.next(); read != null; read = tables.next()) {
                 bytes += read;
             }

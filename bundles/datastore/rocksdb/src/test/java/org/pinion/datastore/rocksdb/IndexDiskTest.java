@@ -130,7 +130,7 @@ class IndexDiskTest {
         test.assertHas(IntStream.range(10, 30));
 
         test.mount(data);
-        test.store.maintenance().tick();
+        test.store.maintenance().tick(Runnable::run);
         test.put(30, 40);
 
         assertThat(segmentBytes(test.folder)).isEqualTo(20L * STORED);

@@ -130,7 +130,7 @@ class MoverPowerLossTest {
             test.open(home);
             Thread mover = new Thread(() -> {
                 while (true) {
-                    test.store.maintenance().tick();
+                    test.store.maintenance().tick(Runnable::run);
                     test.store.maintenance().step();
                 }
             });
@@ -159,7 +159,7 @@ class MoverPowerLossTest {
                 test.remove(IntStream.of(number + 1));
             } catch (ClusterException fullOrFailed) {
                 System.err.println(fullOrFailed.getMessage());
-                test.store.maintenance().tick();
+                test.store.maintenance().tick(Runnable::run);
             }
         }
     }

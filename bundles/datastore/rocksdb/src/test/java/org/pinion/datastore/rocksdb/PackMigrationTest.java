@@ -137,7 +137,7 @@ class PackMigrationTest {
         test.put(25, 30);
         test.settle();
         assertThat(test.damaged(30)).isEmpty();
-        assertThat(test.store.missingFiles()).isNull();
+        assertThat(test.store.disks().describeDamage()).isNull();
         assertThat(test.undescribedBytes()).isZero();
     }
 

@@ -84,7 +84,7 @@ class SegmentsTest {
         assertThat(test.store.approximateBytes(Space.BLOCKS)).isGreaterThanOrEqualTo(1100 * SparseSegments.BYTES);
         test.settle();
         assertThat(test.unavailable()).containsExactly(550);
-        assertThat(test.store.missingFiles()).contains("550.seg");
+        assertThat(test.store.disks().describeDamage()).contains("550.seg");
 
         Files.move(away, files.segment(550));
         test.settle();
@@ -230,7 +230,7 @@ class SegmentsTest {
                 test.remove(IntStream.of(at));
                 model.remove(at);
             } else if (kind < 90) {
-                test.store.maintenance().tick();
+                test.store.maintenance().tick(Runnable::run);
                 test.store.maintenance().step();
             } else if (kind < 94) {
                 test.store.sync();

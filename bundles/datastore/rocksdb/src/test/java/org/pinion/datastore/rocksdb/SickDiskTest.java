@@ -128,10 +128,10 @@ class SickDiskTest {
         test.settle();
         fail((access, path) -> path.endsWith("1.seg"), new FileNotFoundException("Keine Berechtigung"));
 
-        test.store.maintenance().tick();
+        test.store.maintenance().tick(Runnable::run);
 
         assertThat(test.unavailable()).hasSize(4);
-        assertThat(test.store.missingFiles()).contains("1.seg");
+        assertThat(test.store.disks().describeDamage()).contains("1.seg");
         assertRecovers();
     }
 
@@ -182,7 +182,7 @@ class SickDiskTest {
         test.assertHas(IntStream.range(0, 3));
         assertThat(reads).hasValue(2);
 
-        test.store.maintenance().tick();
+        test.store.maintenance().tick(Runnable::run);
         reads.set(0);
         test.assertHas(IntStream.of(3));
         assertThat(reads).hasValue(1);

@@ -164,7 +164,7 @@ class StoreModelTest {
             case 6 -> changeDrain();
             default -> {
                 history.add("background");
-                test.store.maintenance().tick();
+                test.store.maintenance().tick(Runnable::run);
                 IntStream.range(0, random.nextInt(12))
                         .forEach(step -> test.store.maintenance().step());
             }
@@ -252,7 +252,7 @@ class StoreModelTest {
         }
         faults.heal();
         if (afterPowerLoss.isEmpty()) {
-            IntStream.range(0, 3).forEach(tick -> test.store.maintenance().tick());
+            IntStream.range(0, 3).forEach(tick -> test.store.maintenance().tick(Runnable::run));
             // The first sync after a fault reports the blocks that were lost with it.
             history.add("healed: " + catchThrowable(test.store::sync));
         } else {

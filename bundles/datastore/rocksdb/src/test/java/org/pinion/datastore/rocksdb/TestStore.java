@@ -129,7 +129,7 @@ final class TestStore implements AutoCloseable {
     /** Does all background work that can be done. */
     void settle() {
         for (int tick = 0; tick < 3; tick++) {
-            store.maintenance().tick();
+            store.maintenance().tick(Runnable::run);
             for (int steps = 0; store.maintenance().step(); steps++) {
                 assertThat(steps).as("steps of the background work").isLessThan(10_000);
             }

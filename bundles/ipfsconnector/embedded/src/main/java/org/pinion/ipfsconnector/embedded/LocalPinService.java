@@ -16,6 +16,7 @@ package org.pinion.ipfsconnector.embedded;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.pinion.common.Cursors;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
@@ -48,12 +49,7 @@ final class LocalPinService implements LocalPins {
 
     @Override
     public Cursor<Pin> list() {
-        return repos.get()
-                .pins()
-                .localRoots()
-                .map(this::get)
-                .filter(Optional::isPresent)
-                .map(Optional::orElseThrow);
+        return Cursors.present(repos.get().pins().localRoots(), this::get);
     }
 
     @Override

@@ -13,9 +13,6 @@
  */
 package org.pinion.ipfsconnector.ipfshttp;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -49,8 +46,6 @@ final class BlockCalls {
     private static final int GROUP_BLOCKS = 128;
     /** Groups of one add that the node stores while the next one is made. */
     private static final int GROUPS_UNDER_WAY = 2;
-
-    private static final int MAX_BLOCK_BYTES = 8 << 20;
 
     private final KuboRpc rpc;
     private final IpfsHttpSettings settings;
@@ -265,30 +260,13 @@ final class BlockCalls {
     byte[] get(Cid cid, CompletableFuture<?> caller) {
         String command = KuboRpc.command("block/get", "arg", cid.toString());
         try (KuboRpc.Call call = rpc.call(command, settings.requestTimeout())) {
-            caller.whenComplete((block, failure) -> {
-                if (caller.isCancelled()) {
-                    call.abort(new ClusterException(ErrorCode.UNAVAILABLE, command + " was cancelled"));
-                }
-            });
-            InputStream in = call.body();
-            ByteArrayOutputStream data = new ByteArrayOutputStream();
-            byte[] buffer = new byte[16 << 10];
-            for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                data.write(buffer, 0, n);
-                if (data.size() > MAX_BLOCK_BYTES) {
-                    throw new ClusterException(
-                            ErrorCode.TOO_LARGE, "block " + cid + " has more than " + MAX_BLOCK_BYTES + " bytes");
-                }
-            }
-            call.finish();
-            byte[] bytes = data.toByteArray();
+            call.endWith(caller, command);
+            byte[] bytes = call.block(cid);
             if (!cid.multihash().matches(bytes)) {
                 throw new ClusterException(
                         ErrorCode.INTERNAL, "the IPFS node's bytes for block " + cid + " do not match it");
             }
             return bytes;
-        } catch (IOException e) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, command + " was interrupted: " + e.getMessage(), e);
         }
     }
 }

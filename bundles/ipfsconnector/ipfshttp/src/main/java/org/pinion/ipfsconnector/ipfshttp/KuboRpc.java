@@ -24,9 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Cancellable;
@@ -47,6 +49,7 @@ final class KuboRpc implements AutoCloseable {
     private static final String PREFIX = "/api/v0/";
     private static final String STREAM_ERROR = "x-stream-error";
     private static final int MAX_ERROR_BYTES = 64 << 10;
+    private static final int MAX_BLOCK_BYTES = 8 << 20;
     private static final int MAX_OBJECTS = 1000;
 
     /** In all; whoever asks whether the node is there waits five seconds at most. */
@@ -169,6 +172,30 @@ final class KuboRpc implements AutoCloseable {
         void abort(ClusterException why) {
             aborted = why;
             exchange.end(String.valueOf(why.getMessage()));
+        }
+
+        /** Aborts the call when its caller cancels the result; {@code what} names the work in the error. */
+        void endWith(CompletableFuture<?> result, String what) {
+            result.whenComplete((value, failure) -> {
+                if (result.isCancelled()) {
+                    abort(new ClusterException(ErrorCode.UNAVAILABLE, what + " was cancelled"));
+                }
+            });
+        }
+
+        /** The whole response of {@code block/get}, which is not yet verified. */
+        byte[] block(Cid cid) {
+            try {
+                byte[] data = body().readNBytes(MAX_BLOCK_BYTES + 1);
+                if (data.length > MAX_BLOCK_BYTES) {
+                    throw new ClusterException(
+                            ErrorCode.TOO_LARGE, "block " + cid + " has more than " + MAX_BLOCK_BYTES + " bytes");
+                }
+                finish();
+                return data;
+            } catch (IOException e) {
+                throw new ClusterException(ErrorCode.UNAVAILABLE, command + " was interrupted: " + e.getMessage(), e);
+            }
         }
 
         /** The answer's bytes, once the node agreed. */

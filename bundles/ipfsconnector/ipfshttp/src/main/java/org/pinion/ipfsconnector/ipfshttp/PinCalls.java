@@ -16,11 +16,13 @@ package org.pinion.ipfsconnector.ipfshttp;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ObjLongConsumer;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -104,7 +106,7 @@ final class PinCalls {
     private void update(Cid from, Cid to, CompletableFuture<Void> result) {
         String command = KuboRpc.command("pin/update", "arg", from.toString(), "arg", to.toString(), "unpin", "false");
         try (KuboRpc.Call call = rpc.call(command, Duration.ZERO)) {
-            endWith(result, call, to);
+            call.endWith(result, "pinning " + to);
             call.only();
         }
     }
@@ -118,7 +120,7 @@ final class PinCalls {
                         new Watchdog(executors, timers, call, settings.pinTimeout(), () -> noProgress(cid))) {
             running.put(cid, watchdog);
             result.whenComplete((none, failure) -> running.remove(cid, watchdog));
-            endWith(result, call, cid);
+            call.endWith(result, "pinning " + cid);
             long highest = 0;
             for (Map<String, Object> step = call.next(); step != null; step = call.next()) {
                 pinned |= step.containsKey("Pins");
@@ -168,11 +170,7 @@ final class PinCalls {
                 ? KuboRpc.command("block/stat", "arg", cid, "offline", "true")
                 : KuboRpc.command("dag/stat", "arg", cid, "offline", "true", "progress", "false");
         try (KuboRpc.Call call = rpc.call(command, Duration.ZERO)) {
-            result.whenComplete((bytes, failure) -> {
-                if (result.isCancelled()) {
-                    call.abort(new ClusterException(ErrorCode.UNAVAILABLE, "measuring " + cid + " was cancelled"));
-                }
-            });
+            call.endWith(result, "measuring " + cid);
             Map<String, Object> stat = call.only();
             // Kubo omits a total of 0. Its older versions, and block/stat, call the field Size.
             long bytes = KuboObjects.number(stat, stat.containsKey("Size") ? "Size" : "TotalSize");
@@ -191,14 +189,6 @@ final class PinCalls {
         } catch (KuboException notHere) {
             return false;
         }
-    }
-
-    private static void endWith(CompletableFuture<Void> result, KuboRpc.Call call, Cid cid) {
-        result.whenComplete((none, failure) -> {
-            if (result.isCancelled()) {
-                call.abort(new ClusterException(ErrorCode.UNAVAILABLE, "pinning " + cid + " was cancelled"));
-            }
-        });
     }
 
     private ClusterException noProgress(Cid cid) {
@@ -269,88 +259,43 @@ final class PinCalls {
                 .filter(kinds::contains)
                 .map(kind -> kind == IpfsPinStatus.DIRECT ? "direct" : "recursive")
                 .toList();
-        return new Listing(types);
+        AtomicBoolean warned = new AtomicBoolean();
+        return Cursors.present(Cursors.flatMap(Cursor.of(types), this::rows), row -> {
+            try {
+                return Optional.of(
+                        new IpfsPin(Cid.parse(KuboObjects.text(row, "Cid")), statusOf(KuboObjects.text(row, "Type"))));
+            } catch (IllegalArgumentException e) {
+                if (!warned.getAndSet(true)) {
+                    LOG.warn("the IPFS node lists pins that cannot be parsed; the first is: {}", row);
+                }
+                return Optional.empty();
+            }
+        });
     }
 
-    private final class Listing implements Cursor<IpfsPin> {
-        private final List<String> types;
-        private int next;
-        private KuboRpc.@Nullable Call call;
-        private @Nullable Watchdog watchdog;
-        private boolean warned;
-
-        Listing(List<String> types) {
-            this.types = types;
-        }
-
-        @Override
-        public @Nullable IpfsPin next() {
-            while (true) {
-                KuboRpc.Call open = call;
-                if (open == null) {
-                    if (next == types.size()) {
-                        return null;
-                    }
-                    open = open(types.get(next++));
-                }
-                Map<String, Object> row = read(open);
-                if (row == null) {
-                    close();
-                    continue;
-                }
-                try {
-                    return new IpfsPin(
-                            Cid.parse(KuboObjects.text(row, "Cid")), statusOf(KuboObjects.text(row, "Type")));
-                } catch (IllegalArgumentException e) {
-                    if (!warned) {
-                        warned = true;
-                        LOG.warn("the IPFS node lists pins that cannot be parsed; the first is: {}", row);
-                    }
-                }
-            }
-        }
-
-        /** The whole listing may take as long as it is read, but the node is to go on. */
-        private KuboRpc.Call open(String type) {
-            KuboRpc.Call open = rpc.call(KuboRpc.command("pin/ls", "stream", "true", "type", type), Duration.ZERO);
-            call = open;
-            Duration limit = settings.requestTimeout();
-            watchdog = new Watchdog(
-                    executors,
-                    timers,
-                    open,
-                    limit,
-                    () -> new ClusterException(
-                            ErrorCode.TIMEOUT,
-                            "the IPFS node's list of " + type + " pins made no progress for " + GoDuration.format(limit)
-                                    + " (ipfs_request_timeout)"));
-            return open;
-        }
-
-        private @Nullable Map<String, Object> read(KuboRpc.Call open) {
-            Watchdog watching = watchdog;
-            if (watching != null) {
-                watching.progress();
-            }
-            Map<String, Object> row = open.next();
-            if (watching != null) {
-                watching.rest();
-            }
-            return row;
-        }
-
-        @Override
-        public void close() {
-            KuboRpc.Call open = call;
-            call = null;
-            Watchdog watching = watchdog;
-            watchdog = null;
-            if (watching != null) {
-                watching.close();
-            }
-            if (open != null) {
-                open.close();
-            }
-        }
+    /** The node's pins of one type. The timeout covers each wait for the node, and not the time that the reader takes. */
+    private Cursor<Map<String, Object>> rows(String type) {
+        KuboRpc.Call call = rpc.call(KuboRpc.command("pin/ls", "stream", "true", "type", type), Duration.ZERO);
+        Duration limit = settings.requestTimeout();
+        Watchdog watchdog = new Watchdog(
+                executors,
+                timers,
+                call,
+                limit,
+                () -> new ClusterException(
+                        ErrorCode.TIMEOUT,
+                        "the IPFS node's list of " + type + " pins made no progress for " + GoDuration.format(limit)
+                                + " (ipfs_request_timeout)"));
+        return Cursors.generate(
+                () -> {
+                    watchdog.progress();
+                    Map<String, Object> row = call.next();
+                    watchdog.rest();
+                    return row;
+                },
+                () -> {
+                    watchdog.close();
+                    call.close();
+                });
     }
 }

@@ -13,7 +13,6 @@
  */
 package org.pinion.ipfsconnector.ipfshttp;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -36,8 +35,6 @@ import org.pinion.spi.ipfsconnector.internal.StoredBlock;
  * Calls block: worker threads only.
  */
 final class ScrubCalls implements IpfsScrub {
-    private static final int MAX_BLOCK_BYTES = 8 << 20;
-
     /** {@link Multihash#matches} accepts no shorter digest. */
     private static final int MIN_DIGEST_BYTES = 20;
 
@@ -83,12 +80,7 @@ final class ScrubCalls implements IpfsScrub {
         }
         String command = KuboRpc.command("block/get", "arg", block.toString(), "offline", "true");
         try (KuboRpc.Call call = rpc.call(command, timeout)) {
-            byte[] data = call.body().readNBytes(MAX_BLOCK_BYTES + 1);
-            if (data.length > MAX_BLOCK_BYTES) {
-                throw new ClusterException(
-                        ErrorCode.TOO_LARGE, "block " + block + " has more than " + MAX_BLOCK_BYTES + " bytes");
-            }
-            call.finish();
+            byte[] data = call.block(block);
             return hash.matches(data) ? StoredBlock.intact(data) : StoredBlock.CORRUPT;
         } catch (KuboException refused) {
             if (refused.kuboMessage().contains(NOT_FOUND)) {
@@ -98,8 +90,6 @@ final class ScrubCalls implements IpfsScrub {
                 return StoredBlock.CORRUPT;
             }
             throw refused;
-        } catch (IOException e) {
-            throw new ClusterException(ErrorCode.UNAVAILABLE, command + " was interrupted: " + e.getMessage(), e);
         }
     }
 

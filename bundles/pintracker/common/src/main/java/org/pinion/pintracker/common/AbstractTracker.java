@@ -166,8 +166,7 @@ public abstract class AbstractTracker
                         this::notifyListeners));
         catchUp = new PinsetCatchUp(new PinsetCatchUp.Dependencies(
                 kind.name, clock, workers, engine, rows, stored, parts, self, kind.missing, this::missedChanges));
-        statuses = new StatusReader(
-                new StatusReader.Dependencies(clock, engine, catchUp, rows, self, state::get, ipfs::now));
+        statuses = new StatusReader(clock, engine, catchUp, rows, self, state::get, ipfs::now);
         share = new ShareLimiter(new ShareLimiter.Dependencies(
                 log,
                 engine.lane(),

@@ -16,10 +16,12 @@ package org.pinion.pintracker.common;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.intake.PinsetChangeQueue;
 import org.pinion.pintracker.common.queue.TrackerOperation;
 import org.pinion.spi.Pin;
@@ -34,7 +36,7 @@ final class CompletedPins {
     private static final int MAX_BATCH = 256;
 
     private final Lane lane;
-    private final AwaitedCids awaited;
+    private final Set<Cid> awaited;
     private final IntSupplier queuedPins;
     private final Consumer<TrackerOperation> freeSlot;
     private final Consumer<List<Completion>> record;
@@ -52,7 +54,7 @@ final class CompletedPins {
 
     CompletedPins(
             Lane lane,
-            AwaitedCids awaited,
+            Set<Cid> awaited,
             IntSupplier queuedPins,
             Consumer<TrackerOperation> freeSlot,
             Consumer<List<Completion>> record,

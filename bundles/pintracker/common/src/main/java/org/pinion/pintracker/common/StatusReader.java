@@ -53,7 +53,7 @@ final class StatusReader {
     private final Supplier<@Nullable IpfsConnector> ipfs;
 
     /**
-     * The sources of a status.
+     * Takes the sources of a status.
      *
      * @param clock the wall clock
      * @param engine has the operations, and corrects rows
@@ -63,23 +63,21 @@ final class StatusReader {
      * @param pins the pin set; throws {@code UNAVAILABLE} while it is unavailable
      * @param ipfs the IPFS node, or null while it is unavailable
      */
-    record Dependencies(
+    StatusReader(
             InstantSource clock,
             TrackerEngine engine,
             PinsetCatchUp catchUp,
             TrackRows rows,
             LocalIdentity self,
             Supplier<PinState> pins,
-            Supplier<@Nullable IpfsConnector> ipfs) {}
-
-    StatusReader(Dependencies dependencies) {
-        clock = dependencies.clock;
-        engine = dependencies.engine;
-        catchUp = dependencies.catchUp;
-        rows = dependencies.rows;
-        self = dependencies.self;
-        pins = dependencies.pins;
-        ipfs = dependencies.ipfs;
+            Supplier<@Nullable IpfsConnector> ipfs) {
+        this.clock = clock;
+        this.engine = engine;
+        this.catchUp = catchUp;
+        this.rows = rows;
+        this.self = self;
+        this.pins = pins;
+        this.ipfs = ipfs;
     }
 
     /** Returns the recorded status of one CID. */

@@ -15,14 +15,17 @@ package org.pinion.pintracker.common;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.pintracker.common.intake.PinThrottle;
 import org.pinion.pintracker.common.intake.PinsetChangeQueue;
@@ -67,13 +70,17 @@ final class TrackerEngine {
     /** The catch-up continues while there are fewer operations than this. */
     private static final int CATCH_UP_LIMIT = 4_096;
 
+    private static final int MAX_AWAITED = 4_096;
+
     private final Logger log;
     private final Lane lane;
     private final TrackRows rows;
     private final PinAssignment assignment;
     private final Part<PinState> state;
     private final Part<IpfsConnector> ipfs;
-    private final AwaitedCids awaited = new AwaitedCids();
+    /** The CIDs whose unfinished pins somebody is waiting for, and which therefore wait for no batch. It forgets the oldest. */
+    private final Set<Cid> awaited = Collections.synchronizedSet(BoundedMap.newSet(MAX_AWAITED));
+
     private final PinsetChangeQueue intake;
     private final ResultRecorder results;
     private final OperationTable operations;
@@ -311,7 +318,7 @@ final class TrackerEngine {
         }
     }
 
-    AwaitedCids awaited() {
+    Set<Cid> awaited() {
         return awaited;
     }
 
@@ -427,17 +434,13 @@ final class TrackerEngine {
      * @param requested whether a user requested it, which gives it precedence over automatic retries
      */
     CompletableFuture<Boolean> retry(Cid cid, boolean requested) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        lane.execute(() -> {
-            try {
-                boolean queued = retryNow(cid, requested);
-                dispatch();
-                done.complete(queued);
-            } catch (RuntimeException e) {
-                done.completeExceptionally(e);
-            }
-        });
-        return done;
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    boolean queued = retryNow(cid, requested);
+                    dispatch();
+                    return queued;
+                },
+                lane);
     }
 
     /** Queues the operations that the CIDs need once few operations are left, then calls {@code then} in the lane. */

@@ -112,25 +112,17 @@ final class BlockReader {
     }
 
     private Object watch(Multihash hash) {
-        lock.lock();
-        try {
-            return rereading.computeIfAbsent(hash, key -> new Object());
-        } finally {
-            lock.unlock();
-        }
+        return Locks.call(lock, () -> rereading.computeIfAbsent(hash, key -> new Object()));
     }
 
     private boolean recordIfUnchanged(Multihash hash, Object token, String fault) {
-        lock.lock();
-        try {
+        return Locks.call(lock, () -> {
             if (rereading.remove(hash, token)) {
                 damage.addBlock(hash, fault);
                 return true;
             }
             return damage.hasBlock(hash);
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Tells running reads that a block is being replaced or removed. Called under the lock. */

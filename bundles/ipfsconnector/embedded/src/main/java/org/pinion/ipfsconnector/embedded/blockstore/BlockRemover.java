@@ -42,17 +42,14 @@ final class BlockRemover {
     /** See {@link Blockstore#dropIfUnneeded}. */
     void dropIfUnneeded(Multihash hash) {
         DamageRegistry damage = store.damage();
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             if (!store.isClosed() && !store.holds().hasOpen() && damage.hasBlock(hash) && damage.affectsNoPin()) {
                 Entry entry = reader.entry(hash);
                 WriteBatch batch = delete(new WriteBatch(), hash).delete(NodeRows.UNSYNCED, hash);
                 totals.write(batch, entry == null ? 0 : -entry.bytes(), entry == null ? 0 : -1);
                 damage.removeBlock(hash);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** See {@link Blockstore#sweep}. */

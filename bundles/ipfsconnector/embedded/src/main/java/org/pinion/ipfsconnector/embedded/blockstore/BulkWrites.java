@@ -49,16 +49,7 @@ final class BulkWrites {
 
     /** Runs a task while no other bulk write or sync runs. */
     void inTurn(Runnable task) {
-        under(turn, task);
-    }
-
-    private static void under(Lock lock, Runnable task) {
-        lock.lock();
-        try {
-            task.run();
-        } finally {
-            lock.unlock();
-        }
+        Locks.run(turn, task);
     }
 
     /** Whether one of the blocks is being written. Called under the blockstore's lock. */
@@ -85,9 +76,9 @@ final class BulkWrites {
     void write(WriteBatch blocks) {
         try {
             store.datastore().write(blocks, Durability.UNLOGGED);
-            under(rows, () -> staged = Set.of());
+            Locks.run(rows, () -> staged = Set.of());
         } finally {
-            under(rows, () -> writing = false);
+            Locks.run(rows, () -> writing = false);
         }
     }
 
@@ -121,9 +112,9 @@ final class BulkWrites {
     void sync() {
         if (unsynced) {
             inTurn(() -> {
-                under(rows, this::checkRows);
+                Locks.run(rows, this::checkRows);
                 store.datastore().sync();
-                under(rows, () -> {
+                Locks.run(rows, () -> {
                     store.checkOpen();
                     UnsyncedBlockRows.markSynced(store.datastore());
                     unsynced = false;

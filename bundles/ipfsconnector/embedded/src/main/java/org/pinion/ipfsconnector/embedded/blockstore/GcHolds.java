@@ -44,14 +44,11 @@ public final class GcHolds {
 
     /** Opens a new hold, which the caller must close. */
     public HeldBlocks open() {
-        lock.lock();
-        try {
+        return Locks.call(lock, () -> {
             HeldBlocks held = new HeldBlocks(this, nextId++);
             openHolds.add(held);
             return held;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /**
@@ -87,35 +84,22 @@ public final class GcHolds {
 
     /** Whether a running add or pin has reached a block. */
     public boolean isHeld(Cid cid) {
-        lock.lock();
-        try {
-            return openHolds.stream().anyMatch(held -> held.contains(cid.toV1(), datastore));
-        } finally {
-            lock.unlock();
-        }
+        return Locks.call(lock, () -> openHolds.stream().anyMatch(held -> held.contains(cid.toV1(), datastore)));
     }
 
     /** Returns false if the root of a subtree is held. Otherwise it returns the result of a task, during which no hold changes. */
     public boolean unlessSubtreeHeld(Cid root, BooleanSupplier task) {
-        lock.lock();
-        try {
-            return !closed
-                    && openHolds.stream()
-                            .noneMatch(held -> held.keepsSubtrees() && held.contains(root.toV1(), datastore))
-                    && task.getAsBoolean();
-        } finally {
-            lock.unlock();
-        }
+        return Locks.call(
+                lock,
+                () -> !closed
+                        && openHolds.stream()
+                                .noneMatch(held -> held.keepsSubtrees() && held.contains(root.toV1(), datastore))
+                        && task.getAsBoolean());
     }
 
     /** Whether an add or pin is running. */
     public boolean hasOpen() {
-        lock.lock();
-        try {
-            return !openHolds.isEmpty();
-        } finally {
-            lock.unlock();
-        }
+        return Locks.call(lock, () -> !openHolds.isEmpty());
     }
 
     /** Stops modifying rows, because a successor numbers its holds from zero again. */
@@ -125,17 +109,14 @@ public final class GcHolds {
 
     /** Releases the blocks of a hold. */
     void release(HeldBlocks held) {
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             if (openHolds.remove(held) && !closed) {
                 if (held.leavesGarbage(datastore)) {
                     garbage.mayHaveGrown();
                 }
                 held.clear(datastore);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /**
@@ -143,14 +124,11 @@ public final class GcHolds {
      * #stopMarking} or the next call. The pins must be listed after this call, because a hold is released only after its pin has been written.
      */
     public void markInto(MarkFilter filter) {
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             marks = filter;
             openHolds.forEach(HeldBlocks::mayLeaveGarbage);
             openHolds.forEach(held -> held.recent().forEach(v1 -> filter.add(v1.multihash())));
-        } finally {
-            lock.unlock();
-        }
+        });
         datastore
                 .scan(Space.NODE, NodeRows.KEPT.prefix(), NodeRows.KEPT.end())
                 .forEach(row ->
@@ -159,23 +137,15 @@ public final class GcHolds {
 
     /** Whether a filter has received every hold since it was passed to {@link #markInto}. */
     public boolean isMarking(MarkFilter filter) {
-        lock.lock();
-        try {
-            return filter.equals(marks);
-        } finally {
-            lock.unlock();
-        }
+        return Locks.call(lock, () -> filter.equals(marks));
     }
 
     /** Stops adding to a filter, which can then no longer be used for a sweep. */
     public void stopMarking(MarkFilter filter) {
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             if (filter.equals(marks)) {
                 marks = null;
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 }

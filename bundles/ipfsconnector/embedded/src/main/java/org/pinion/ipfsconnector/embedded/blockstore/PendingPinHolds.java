@@ -18,10 +18,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.ipld.multiformats.Cid;
@@ -124,13 +124,9 @@ public final class PendingPinHolds {
     }
 
     private long scanHighestNumber() {
-        long highest = 0;
-        try (Cursor<Row> rows = rows()) {
-            for (Row row = rows.next(); row != null; row = rows.next()) {
-                highest = Math.max(highest, ByteBuffer.wrap(row.value()).getLong());
-            }
-        }
-        return highest;
+        LongAccumulator highest = new LongAccumulator(Math::max, 0);
+        rows().forEach(row -> highest.accumulate(ByteBuffer.wrap(row.value()).getLong()));
+        return highest.get();
     }
 
     private Cursor<Row> rows() {
@@ -139,20 +135,17 @@ public final class PendingPinHolds {
 
     /** Registers the start of a block stream and returns the token for {@link #streamEnded}. */
     long streamStarted() {
-        lock.lock();
-        try {
+        return Locks.call(lock, () -> {
             long now = nanoTime.getAsLong();
             running.add(now);
             return now;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Throws if the earlier streams of this one's add may have lost their holds. */
     void checkStream(long begun) {
         BlockLeaseProtocol.checkAddAge(nanoTime.getAsLong() - begun);
-        if (!locked(() -> running.contains(begun))) {
+        if (!Locks.call(lock, () -> running.contains(begun))) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE, "an operator has ended the leases of this node; add the content again");
         }
@@ -160,8 +153,7 @@ public final class PendingPinHolds {
 
     /** Registers the end of a stream. A complete stream restarts the hour of the adds that it may continue. */
     void streamEnded(long begun, boolean complete) {
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             running.remove(Long.valueOf(begun));
             if (complete) {
                 long until = nanoTime.getAsLong() + MAX_HOLD_NANOS;
@@ -169,9 +161,7 @@ public final class PendingPinHolds {
                         ? new AddGroup(some.upTo(), some.endedNanos(), until, some.deadlineNanos())
                         : some);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Whether a stream may continue one of these adds. */
@@ -200,8 +190,7 @@ public final class PendingPinHolds {
 
     /** The number of a new add. */
     long next() {
-        lock.lock();
-        try {
+        return Locks.call(lock, () -> {
             long now = nanoTime.getAsLong();
             AddGroup newest = adds.isEmpty() ? null : adds.get(adds.size() - 1);
             if (newest != null && now - newest.endedNanos() < GROUP_NANOS) {
@@ -212,23 +201,18 @@ public final class PendingPinHolds {
                 adds.add(newGroup(++lastAdd, 0));
             }
             return lastAdd;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     private void write(WriteBatch batch) {
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             long bound = lastAdd > storedBound ? lastAdd + NUMBERS_PER_BOUND : storedBound;
             if (bound != storedBound) {
                 batch.put(NodeRows.ADD_BOUND, bound);
             }
             datastore.write(batch, Durability.LATER);
             storedBound = bound;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Whether an add is waiting for the pin of this root. */
@@ -257,8 +241,7 @@ public final class PendingPinHolds {
     /** Ends the holds of blocks that no later add has written. */
     void release(List<Cid> some, long upTo) {
         WriteBatch batch = new WriteBatch();
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             for (Cid cid : some) {
                 long number = numberOf(cid);
                 if (number != NONE && number <= upTo) {
@@ -266,9 +249,7 @@ public final class PendingPinHolds {
                 }
             }
             datastore.write(batch, Durability.LATER);
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     private boolean isExpired(AddGroup some, long now) {
@@ -281,22 +262,13 @@ public final class PendingPinHolds {
 
     /** Ends the oldest groups while they have expired or meet a condition, and returns the highest number that has ended. */
     private long endGroups(Predicate<AddGroup> condition) {
-        return locked(() -> {
+        return Locks.call(lock, () -> {
             long now = nanoTime.getAsLong();
             while (!adds.isEmpty() && (isExpired(adds.get(0), now) || condition.test(adds.get(0)))) {
                 expiredUpTo = adds.remove(0).upTo();
             }
             return expiredUpTo;
         });
-    }
-
-    private <T> T locked(Supplier<T> task) {
-        lock.lock();
-        try {
-            return task.get();
-        } finally {
-            lock.unlock();
-        }
     }
 
     /** Removes the rows of adds whose pins did not arrive in time, and returns whether other rows remain. */
@@ -323,8 +295,7 @@ public final class PendingPinHolds {
 
     /** Stores the ages of the holds, so that a restart neither resets them nor revives those that have expired. */
     public void saveAges() {
-        lock.lock();
-        try {
+        Locks.run(lock, () -> {
             long ended = endGroups(some -> false);
             if (adds.isEmpty() && ended == savedExpiredUpTo) {
                 return;
@@ -336,9 +307,7 @@ public final class PendingPinHolds {
             adds.forEach(some -> ages.putLong(some.upTo()).putLong(MAX_AGE_NANOS - (some.deadlineNanos() - now)));
             write(new WriteBatch(Purpose.MAKING_ROOM).put(NodeRows.ADD_AGES, ages.array()));
             savedExpiredUpTo = ended;
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Ends the holds of the adds that have been {@link #QUIET}, and returns whether others remain. */
@@ -350,16 +319,16 @@ public final class PendingPinHolds {
 
     /** Ends all holds, and fails the running streams at their next batch. */
     public void endAll() {
-        locked(() -> {
+        Locks.run(lock, () -> {
             running.clear();
-            return endGroups(some -> true);
+            endGroups(some -> true);
         });
         expire();
     }
 
     /** The number of streams that are being stored. */
     public int runningStreams() {
-        return locked(running::size);
+        return Locks.call(lock, running::size);
     }
 
     /** The blocks that have a row, which an expired hold has until the next collection. */
@@ -370,8 +339,10 @@ public final class PendingPinHolds {
     /** The time until the last hold expires, unless it is renewed. */
     public Duration remaining() {
         long now = nanoTime.getAsLong();
-        return Duration.ofNanos(locked(() -> adds.stream()
-                .mapToLong(some -> Math.min(some.untilNanos() - now, some.deadlineNanos() - now))
-                .reduce(0, Math::max)));
+        return Duration.ofNanos(Locks.call(
+                lock,
+                () -> adds.stream()
+                        .mapToLong(some -> Math.min(some.untilNanos() - now, some.deadlineNanos() - now))
+                        .reduce(0, Math::max)));
     }
 }

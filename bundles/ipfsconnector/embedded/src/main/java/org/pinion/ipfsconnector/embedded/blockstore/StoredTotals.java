@@ -15,13 +15,12 @@ package org.pinion.ipfsconnector.embedded.blockstore;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
-import org.pinion.ipfsconnector.embedded.rows.NodeRows.Entry;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.internal.CorruptDataException;
-import org.pinion.spi.flow.Cursor;
 
 /** The total size and number of blocks, as read when the datastore is opened. */
 record StoredTotals(long bytes, long blocks) {
@@ -40,16 +39,11 @@ record StoredTotals(long bytes, long blocks) {
     }
 
     private static StoredTotals recount(Datastore datastore) {
-        long bytes = 0;
-        long blocks = 0;
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
         for (Column<?, ?> column : List.of(NodeRows.BLOCK, NodeRows.UNSYNCED)) {
-            try (Cursor<Entry> all = ReadableRows.of(datastore, column.prefix(), row -> NodeRows.entry(row.value()))) {
-                for (Entry entry = all.next(); entry != null; entry = all.next()) {
-                    bytes += entry.bytes();
-                    blocks++;
-                }
-            }
+            ReadableRows.of(datastore, column.prefix(), row -> NodeRows.entry(row.value()))
+                    .forEach(entry -> sizes.accept(entry.bytes()));
         }
-        return new StoredTotals(bytes, blocks);
+        return new StoredTotals(sizes.getSum(), sizes.getCount());
     }
 }

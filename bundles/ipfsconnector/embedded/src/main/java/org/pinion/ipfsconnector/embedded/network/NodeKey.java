@@ -14,14 +14,8 @@
 package org.pinion.ipfsconnector.embedded.network;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.spi.ClusterException;
@@ -30,9 +24,6 @@ import org.pinion.spi.datastore.internal.DurableFiles;
 
 /** The node's identity key, generated once and stored in a file that only its owner can read. */
 final class NodeKey {
-    private static final FileAttribute<?> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
     private NodeKey() {}
 
     /**
@@ -48,7 +39,7 @@ final class NodeKey {
             PrivateKey key = PrivateKey.generate(KeyType.ED25519);
             DurableFiles.createDirectories(
                     file.toAbsolutePath().resolveSibling(".").normalize());
-            write(file, key.marshal());
+            DurableFiles.replacePrivately(file, out -> out.write(key.marshal()));
             return key;
         } catch (IOException e) {
             throw new ClusterException(ErrorCode.STORAGE, "cannot keep the IPFS node's key in " + file + ": " + e, e);
@@ -59,19 +50,5 @@ final class NodeKey {
                             + "); remove the file to get a new identity",
                     e);
         }
-    }
-
-    private static void write(Path file, byte[] key) throws IOException {
-        Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(fresh);
-        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (FileChannel out = FileChannel.open(fresh, options, OWNER_ONLY)) {
-            ByteBuffer bytes = ByteBuffer.wrap(key);
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        DurableFiles.rename(fresh, file);
     }
 }

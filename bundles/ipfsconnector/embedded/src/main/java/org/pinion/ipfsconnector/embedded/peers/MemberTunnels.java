@@ -167,14 +167,7 @@ public final class MemberTunnels implements AutoCloseable {
     }
 
     private synchronized List<Connection> openTunnels() {
-        List<Connection> open = new ArrayList<>();
-        for (Tunnel tunnel : tunnels) {
-            Connection connection = tunnel.open();
-            if (connection != null) {
-                open.add(connection);
-            }
-        }
-        return open;
+        return tunnels.stream().map(Tunnel::open).filter(Objects::nonNull).toList();
     }
 
     /** Keeps the connections of a node, including a tunnel that is no longer needed, until the result is closed once. */

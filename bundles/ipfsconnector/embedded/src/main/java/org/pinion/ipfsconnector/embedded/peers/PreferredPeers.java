@@ -16,15 +16,16 @@ package org.pinion.ipfsconnector.embedded.peers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.BlockExchange;
+import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Registration;
 import org.slf4j.Logger;
@@ -160,9 +161,7 @@ public final class PreferredPeers {
     }
 
     private Set<PeerId> connected() {
-        Set<PeerId> connected = new HashSet<>();
-        host.connections().forEach(connection -> connected.add(connection.remotePeer()));
-        return connected;
+        return host.connections().stream().map(Connection::remotePeer).collect(Collectors.toSet());
     }
 
     private CompletableFuture<Void> dialAll(List<Preferred> peers) {

@@ -24,6 +24,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
+import org.pinion.spi.owner.OwnerMarks;
 
 /**
  * The queued and running operations, at most one for each CID. Users take turns; see {@link FairPinQueue}.
@@ -75,7 +76,7 @@ public final class OperationTable {
         boolean priority = isPriority(pin, attempts, settings.get(), now);
         TrackerOperation operation =
                 new TrackerOperation(pin.cid(), TrackerOperation.Kind.PIN, priority, attempts, now.toEpochMilli());
-        String owner = OwnerQueues.ownerOf(pin);
+        String owner = OwnerMarks.queueOf(pin);
         operation.owner(owner);
         OwnerQueues queues = pins.of(owner);
         OperationQueue queue = queues.queue(priority, requested);
@@ -97,7 +98,7 @@ public final class OperationTable {
 
     /** Whether a pin belongs to a user whose queue is full. It is then offered again after {@link #needsRefill}. */
     public boolean defersUser(Pin pin) {
-        return defersUser(OwnerQueues.ownerOf(pin));
+        return defersUser(OwnerMarks.queueOf(pin));
     }
 
     /** The same for any further pin of an owner. */

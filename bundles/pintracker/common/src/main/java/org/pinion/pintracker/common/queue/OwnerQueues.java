@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.pinion.spi.Pin;
-import org.pinion.spi.owner.OwnerMarks;
 
 /**
  * The queued pins of one user, or those without requests. They wait in five queues, in this order: content that the IPFS node
@@ -50,10 +48,6 @@ final class OwnerQueues {
         normalNew = new OperationQueue(counted);
         normalRetried = new OperationQueue(counted);
         all = List.of(local, priorityNew, priorityRetried, normalNew, normalRetried);
-    }
-
-    static String ownerOf(Pin pin) {
-        return OwnerMarks.queueOf(pin);
     }
 
     OperationQueue queue(boolean priority, boolean isNew) {

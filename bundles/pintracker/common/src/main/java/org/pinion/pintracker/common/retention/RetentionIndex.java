@@ -15,6 +15,7 @@ package org.pinion.pintracker.common.retention;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
@@ -46,13 +47,7 @@ public final class RetentionIndex {
 
     /** Counts the entries of a datastore that has just become available. */
     void load() {
-        long found = 0;
-        try (Cursor<Cid> all = list(null)) {
-            while (all.next() != null) {
-                found++;
-            }
-        }
-        size.set(found);
+        size.set(Cursors.count(list(null)));
     }
 
     public long size() {

@@ -14,9 +14,9 @@
 package org.pinion.pintracker.common.share;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import org.pinion.common.ByteArrays;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 
@@ -57,13 +57,8 @@ public final class PinAssignment {
 
     /** The unsigned rank of a CID for this peer. */
     long rank(Cid cid) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(self.bytes());
-            return ByteBuffer.wrap(digest.digest(cid.multihash().bytes())).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        byte[] both = ByteArrays.concat(self.bytes(), cid.multihash().bytes());
+        return ByteBuffer.wrap(Multihash.sha256(both).digest()).getLong();
     }
 
     /** Bytes that differ whenever the assignment does. */

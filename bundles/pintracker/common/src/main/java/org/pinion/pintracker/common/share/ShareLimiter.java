@@ -15,7 +15,6 @@ package org.pinion.pintracker.common.share;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -146,23 +145,16 @@ public final class ShareLimiter {
     /** Weighs the existing pins in batches. */
     private void weighAfter(@Nullable Cid after) {
         FollowerShare weighed = share;
-        Cid last = null;
-        List<CompletionStage<?>> some = new ArrayList<>();
-        try (Cursor<Cid> pinned = dependencies.pinned.apply(after)) {
-            for (Cid next = pinned.next(); next != null && some.size() < AT_ONCE; next = pinned.next()) {
-                last = next;
-                some.add(weigh(next));
-            }
-        }
-        Cid end = last;
-        CompletableFuture.allOf(
-                        some.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new))
+        List<Cid> some = dependencies.pinned.apply(after).take(AT_ONCE);
+        CompletableFuture.allOf(some.stream()
+                        .map(cid -> weigh(cid).toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> dependencies.lane.executeAlways(() -> {
                     if (!weighed.equals(share) || !weighing) {
                         return;
                     }
-                    if (end != null) {
-                        weighAfter(end);
+                    if (!some.isEmpty()) {
+                        weighAfter(some.get(some.size() - 1));
                         return;
                     }
                     weighing = false;
