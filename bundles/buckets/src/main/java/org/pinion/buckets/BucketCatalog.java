@@ -24,6 +24,7 @@ import org.pinion.buckets.api.Buckets;
 import org.pinion.buckets.api.CorsRule;
 import org.pinion.buckets.api.OpenBucket;
 import org.pinion.buckets.api.PublicGrant;
+import org.pinion.buckets.api.ReadableBucket;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.access.internal.CredentialTerms;
@@ -165,12 +166,7 @@ record BucketCatalog(BucketsModule module) implements Buckets {
     }
 
     @Override
-    public OpenBucket open(Caller caller, String name) {
-        return caller.kind() == Caller.Kind.ANONYMOUS ? openPublic(name) : openOwn(caller, name);
-    }
-
-    /** Grants count only here, so they open nothing outside of an API that asks for them. */
-    private OpenBucket openPublic(String name) {
+    public ReadableBucket openPublic(String name) {
         BucketReader reader = module.tables().barrier();
         BucketRow row = choose(reader, Caller.ANONYMOUS, name).orElseThrow(AnonymousBucket::denied);
         List<PublicGrant> grants = module.access().grants(reader, row);
@@ -180,8 +176,8 @@ record BucketCatalog(BucketsModule module) implements Buckets {
         return new AnonymousBucket(reader, row, grants);
     }
 
-    /** As {@link #open}, but public grants do not count. */
-    BucketSession openOwn(Caller caller, String name) {
+    @Override
+    public BucketSession open(Caller caller, String name) {
         requireListed(caller, name);
         return new BucketSession(module, caller, view(barrier(caller), caller, name), null);
     }

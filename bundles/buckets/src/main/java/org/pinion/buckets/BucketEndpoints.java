@@ -133,7 +133,7 @@ record BucketEndpoints(BucketCatalog catalog) {
     }
 
     BucketSession open(EndpointCall call) {
-        return catalog.openOwn(call.exchange().caller(), call.text("name"));
+        return catalog.open(call.exchange().caller(), call.text("name"));
     }
 
     private Cursor<BucketItem> objects(EndpointCall call) {

@@ -13,20 +13,18 @@
  */
 package org.pinion.buckets;
 
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.pinion.buckets.api.BucketException;
 import org.pinion.buckets.api.ListQuery;
 import org.pinion.buckets.api.ObjectContent;
 import org.pinion.buckets.api.OpenBucket;
 import org.pinion.buckets.api.Page;
 import org.pinion.buckets.api.StoredObject;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -79,7 +77,7 @@ record BucketNames(BucketCatalog catalog) implements ObjectNames {
 
     private Optional<OpenBucket> open(Caller caller, String bucket) {
         try {
-            return Optional.of(catalog.openOwn(caller, bucket));
+            return Optional.of(catalog.open(caller, bucket));
         } catch (BucketException e) {
             if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.FORBIDDEN) {
                 throw e;
@@ -95,10 +93,8 @@ record BucketNames(BucketCatalog catalog) implements ObjectNames {
             return Optional.empty();
         }
         return open(caller, bucket)
-                .map(open -> new Pages(
-                        List.of(new Source(
-                                bucket, from -> open.list(new ListQuery(prefix, "/", from, ListQuery.MAX_KEYS)))),
-                        after));
+                .map(open -> entries(
+                        bucket, after, from -> open.list(new ListQuery(prefix, "/", from, ListQuery.MAX_KEYS))));
     }
 
     @Override
@@ -110,11 +106,8 @@ record BucketNames(BucketCatalog catalog) implements ObjectNames {
         }
         List<BucketRow> rows =
                 readable(caller, keyAt == 0 ? text : text.substring(0, keyAt)).take(MAX_BUCKETS);
-        return new Pages(
-                rows.stream()
-                        .map(row -> new Source(row.bucket().name(), from -> localPage(caller, row, prefix, from)))
-                        .toList(),
-                "");
+        return Cursors.flatMap(
+                Cursor.of(rows), row -> entries(row.bucket().name(), "", from -> localPage(caller, row, prefix, from)));
     }
 
     private Page<StoredObject> localPage(Caller caller, BucketRow row, String prefix, String after) {
@@ -149,40 +142,15 @@ record BucketNames(BucketCatalog catalog) implements ObjectNames {
                 object.modified());
     }
 
-    /** A bucket, and its page behind a key. */
-    private record Source(String bucket, Function<String, Page<StoredObject>> pageAfter) {}
+    private static Cursor<Entry> entries(String bucket, String after, Function<String, Page<StoredObject>> pageAfter) {
+        return Cursors.flatMap(KeyListing.pagesAfter(after, pageAfter), page -> Cursor.of(sorted(bucket, page)));
+    }
 
-    /** Reads one page at a time, and holds nothing open in between. */
-    private static final class Pages implements Cursor<Entry> {
-
-        private final Deque<Source> sources;
-        private final Deque<Entry> entries = new ArrayDeque<>();
-        private String after;
-
-        Pages(List<Source> sources, String after) {
-            this.sources = new ArrayDeque<>(sources);
-            this.after = after;
-        }
-
-        @Override
-        public @Nullable Entry next() {
-            while (entries.isEmpty() && !sources.isEmpty()) {
-                String bucket = sources.element().bucket();
-                Page<StoredObject> page = sources.element().pageAfter().apply(after);
-                Stream.concat(
-                                page.commonPrefixes().stream().map(folder -> new Entry(bucket, folder, null, 0, null)),
-                                page.items().stream().map(object -> entry(bucket, object)))
-                        .sorted(Comparator.comparing(Entry::key, Utf8Order.INSTANCE))
-                        .forEach(entries::add);
-                after = page.next().orElse("");
-                if (page.next().isEmpty()) {
-                    sources.remove();
-                }
-            }
-            return entries.poll();
-        }
-
-        @Override
-        public void close() {}
+    private static List<Entry> sorted(String bucket, Page<StoredObject> page) {
+        return Stream.concat(
+                        page.commonPrefixes().stream().map(folder -> new Entry(bucket, folder, null, 0, null)),
+                        page.items().stream().map(object -> entry(bucket, object)))
+                .sorted(Comparator.comparing(Entry::key, Utf8Order.INSTANCE))
+                .toList();
     }
 }

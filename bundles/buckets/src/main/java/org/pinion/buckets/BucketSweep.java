@@ -165,12 +165,7 @@ final class BucketSweep {
 
     /** The scans find every task again. */
     private void planScans() {
-        ChangeLogs.Place end = logs.end();
-        if (end == null) {
-            throw new ClusterException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "the consensus component keeps no log of changed records; use crdt or raft");
-        }
+        ChangeLogs.Place end = logs.requireEnd();
         schedule.clear(batch);
         for (String table : List.of(BucketTables.KEYS, BucketTables.OWNERS, BucketTables.BUCKETS)) {
             add(clock.instant(), new SweepTask(SweepTask.Kind.TABLE, table + "/"), 0);

@@ -31,6 +31,7 @@ import org.pinion.buckets.api.Page;
 import org.pinion.buckets.api.Precondition;
 import org.pinion.buckets.api.PublicContentConsent;
 import org.pinion.buckets.api.StoredObject;
+import org.pinion.common.BulkInputStream;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.buckets.BucketInfo;
@@ -247,7 +248,7 @@ record BucketWriteEndpoints(BucketEndpoints buckets, Parts parts) {
     }
 
     /** Counts the bytes, and computes the MD5 hash that S3 clients expect as the ETag. */
-    private static final class HashedInput extends InputStream {
+    private static final class HashedInput extends BulkInputStream {
         private final InputStream in;
         private final MessageDigest md5;
         private long size;
@@ -259,12 +260,6 @@ record BucketWriteEndpoints(BucketEndpoints buckets, Parts parts) {
             } catch (NoSuchAlgorithmException e) {
                 throw new IllegalStateException("this Java runtime has no MD5", e);
             }
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return readNBytes(one, 0, 1) == 0 ? -1 : Byte.toUnsignedInt(one[0]);
         }
 
         @Override

@@ -23,11 +23,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.pinion.buckets.api.ListQuery;
 import org.pinion.buckets.api.Page;
 import org.pinion.buckets.api.StoredObject;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.spi.flow.Cursor;
 
@@ -88,11 +90,18 @@ record KeyListing(BucketReader reader, KeyScope scope) {
 
     /** Passes on all current versions of a space. It holds no cursor meanwhile, so {@code pages} may change them. */
     void forEachPage(String space, Consumer<List<ObjectVersion>> pages) {
-        for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-            Page<ObjectVersion> page = page(space, new ListQuery("", "", after.get(), ListQuery.MAX_KEYS), key -> key);
-            pages.accept(page.items());
-            after = page.next();
-        }
+        pages(space, "").forEach(page -> pages.accept(page.items()));
+    }
+
+    /** The pages of a space's keys with a prefix. */
+    Cursor<Page<ObjectVersion>> pages(String space, String prefix) {
+        return pagesAfter("", after -> page(space, new ListQuery(prefix, "", after, ListQuery.MAX_KEYS), key -> key));
+    }
+
+    /** Reads the pages behind a key one at a time, and holds nothing open in between. */
+    static <T> Cursor<Page<T>> pagesAfter(String key, Function<String, Page<T>> pageAfter) {
+        return Cursors.iterate(
+                last -> (last.isEmpty() ? Optional.of(key) : last.get().next()).map(pageAfter));
     }
 
     private static String later(String one, String other) {

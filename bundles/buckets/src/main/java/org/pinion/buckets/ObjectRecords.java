@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pinion.buckets.api.ObjectContent;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.flow.Cursor;
@@ -194,7 +195,29 @@ final class ObjectRecords implements ClaimRecords {
 
     @Override
     public Cursor<Claim> live(ClaimSelector selector) {
-        return new SelectedObjects(local, selector).map(object -> toClaim(object.ownerKey(), object));
+        return selected(selector).map(object -> toClaim(object.ownerKey(), object));
+    }
+
+    /** The current objects whose label {@code BUCKET/KEY} and whose bucket's user a selector matches. */
+    private Cursor<ObjectVersion> selected(ClaimSelector selector) {
+        int slash = selector.label().indexOf('/');
+        String bucketPrefix = slash < 0 ? selector.label() : selector.label().substring(0, slash + 1);
+        String key = selector.label().substring(bucketPrefix.length());
+        if (key.isEmpty() && !selector.isPrefix()) {
+            return Cursor.empty();
+        }
+        Cursor<BucketRow> buckets = Cursors.paged(last -> local.buckets()
+                .entries(bucketPrefix, last.map(row -> row.key() + '\0').orElse(""))
+                .map(Map.Entry::getValue)
+                .filter(row -> selector.user() == null || row.bucket().user().equals(selector.user()))
+                .take(1));
+        return Cursors.flatMap(buckets, row -> objectsIn(row.objects(), key, selector.isPrefix()));
+    }
+
+    private Cursor<ObjectVersion> objectsIn(String space, String key, boolean isPrefix) {
+        return isPrefix
+                ? Cursors.flatMap(new KeyListing(local).pages(space, key), page -> Cursor.of(page.items()))
+                : Cursor.of(local.current(KeyCodec.slot(space, key)).stream().toList());
     }
 
     @Override

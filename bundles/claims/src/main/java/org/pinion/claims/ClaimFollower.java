@@ -173,12 +173,7 @@ final class ClaimFollower {
 
     /** Has all tables scanned, which finds every task again. */
     void rescan() {
-        ChangeLogs.Place end = logs.end();
-        if (end == null) {
-            throw new ClusterException(
-                    ErrorCode.NOT_SUPPORTED,
-                    "the consensus component keeps no log of changed records; use crdt or raft");
-        }
+        ChangeLogs.Place end = logs.requireEnd();
         WriteBatch batch = ClaimTasks.newBatch();
         TrashCharges.stageCounted(batch, ledger.name());
         scans.clear(batch);

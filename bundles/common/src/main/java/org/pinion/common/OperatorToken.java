@@ -18,8 +18,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -44,9 +42,7 @@ public record OperatorToken(Path folder) {
         if (existing.isPresent()) {
             return existing.get();
         }
-        byte[] secret = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(secret);
-        String token = PREFIX + HexFormat.of().formatHex(secret);
+        String token = PREFIX + RandomBytes.hex(SECRET_BYTES);
         DurableFiles.createDirectories(folder);
         DurableFiles.replacePrivately(folder.resolve(FILE), out -> out.write((token + "\n").getBytes(UTF_8)));
         return token;

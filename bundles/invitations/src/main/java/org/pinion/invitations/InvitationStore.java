@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +33,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.RandomBytes;
 import org.pinion.common.migration.InvitationLines;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
@@ -178,12 +178,12 @@ final class InvitationStore {
         next.removeAll(used.subList(0, Math.max(0, used.size() - MAX_USED)));
         String id;
         do {
-            id = HexFormat.of().formatHex(random(ID_BYTES));
+            id = RandomBytes.hex(ID_BYTES);
         } while (find(id).isPresent());
         Instant expires = clock.instant().plus(lifetime).plusMillis(999).truncatedTo(ChronoUnit.SECONDS);
         Entry entry = new Entry(
                 id,
-                NetworkSecret.of(random(NetworkSecret.BYTES)),
+                NetworkSecret.of(RandomBytes.of(NetworkSecret.BYTES)),
                 creator.limit(expires),
                 null,
                 false,
@@ -192,12 +192,6 @@ final class InvitationStore {
         next.add(entry);
         save(next);
         return entry;
-    }
-
-    private static byte[] random(int count) {
-        byte[] bytes = new byte[count];
-        new SecureRandom().nextBytes(bytes);
-        return bytes;
     }
 
     /** Binds an invitation to a peer if it is open, and returns it as it was before; empty if it is expired or revoked. */

@@ -16,13 +16,11 @@ package org.pinion.webhooks;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.pinion.common.Hmac;
+import org.pinion.common.RandomBytes;
 import org.pinion.toolkit.credential.Creator;
 
 /**
@@ -73,7 +71,7 @@ record WebhookTarget(
             String name, String url, List<String> events, long nowMillis, Creator creator, int epoch) {
         return new WebhookTarget(
                 name,
-                HexFormat.of().toHexDigits(new SecureRandom().nextLong()),
+                RandomBytes.hex(Long.BYTES),
                 parseUrl(url),
                 events.isEmpty()
                         ? EventType.texts()
@@ -90,9 +88,7 @@ record WebhookTarget(
     }
 
     private static String newSecret() {
-        byte[] key = new byte[32];
-        new SecureRandom().nextBytes(key);
-        return SECRET_PREFIX + Base64.getEncoder().encodeToString(key);
+        return SECRET_PREFIX + Base64.getEncoder().encodeToString(RandomBytes.of(32));
     }
 
     /** The errors do not repeat the URL, which may hold a credential. */
@@ -142,13 +138,8 @@ record WebhookTarget(
     }
 
     private byte[] hmac(String text) {
-        try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(Base64.getDecoder().decode(secret.substring(SECRET_PREFIX.length())), HMAC));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no " + HMAC, e);
-        }
+        byte[] key = Base64.getDecoder().decode(secret.substring(SECRET_PREFIX.length()));
+        return Hmac.withKey(HMAC, key).doFinal(text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

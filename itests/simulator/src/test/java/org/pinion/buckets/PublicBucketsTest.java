@@ -20,12 +20,10 @@ import static org.pinion.buckets.BucketCluster.BUCKET;
 import static org.pinion.buckets.BucketCluster.assertDenied;
 
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -34,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.platform.commons.support.ReflectionSupport;
 import org.pinion.buckets.api.Bucket;
 import org.pinion.buckets.api.BucketException;
 import org.pinion.buckets.api.ListQuery;
@@ -42,6 +39,7 @@ import org.pinion.buckets.api.OpenBucket;
 import org.pinion.buckets.api.Precondition;
 import org.pinion.buckets.api.PublicGrant;
 import org.pinion.buckets.api.PublicGrant.Origin;
+import org.pinion.buckets.api.ReadableBucket;
 import org.pinion.config.live.SimulatedConfig;
 import org.pinion.itests.simulator.SimulatedClient;
 import org.pinion.itests.simulator.SimulatedCluster;
@@ -92,8 +90,8 @@ class PublicBucketsTest {
                 .forEach(key -> buckets.open(0).put(key, BucketCluster.empty(), Precondition.NONE));
     }
 
-    private OpenBucket anonymous(int peer) {
-        return buckets.buckets(peer).open(Caller.ANONYMOUS, BUCKET);
+    private ReadableBucket anonymous(int peer) {
+        return buckets.buckets(peer).openPublic(BUCKET);
     }
 
     private void assertClosed() {
@@ -149,19 +147,12 @@ class PublicBucketsTest {
         start(Mode.CRDT, false);
         buckets.buckets(0).create(ADA, "closed");
         buckets.open(0).setPublicGrants(Origin.POLICY, ALL);
-        OpenBucket open = anonymous(1);
 
-        for (Method method : OpenBucket.class.getMethods()) {
-            if (!Set.of("bucket", "find", "list").contains(method.getName())) {
-                Object[] arguments = Stream.of(method.getParameterTypes())
-                        .map(type -> type == int.class ? 1 : null)
-                        .toArray();
-                assertDenied(() -> ReflectionSupport.invokeMethod(method, open, arguments));
-            }
-        }
+        assertThat(anonymous(1)).isNotInstanceOf(OpenBucket.class);
+        assertDenied(() -> buckets.buckets(1).open(Caller.ANONYMOUS, BUCKET));
         assertDenied(() -> buckets.buckets(1).openForUpload(Caller.ANONYMOUS, BUCKET));
         for (String name : List.of("closed", "missing")) {
-            assertThatThrownBy(() -> buckets.buckets(1).open(Caller.ANONYMOUS, name))
+            assertThatThrownBy(() -> buckets.buckets(1).openPublic(name))
                     .hasMessage(AnonymousBucket.denied().getMessage());
         }
         assertThat(cluster.peer(1).get(ObjectNames.class).find(Caller.ANONYMOUS, BUCKET, "media/a"))

@@ -22,7 +22,7 @@ import org.pinion.spi.access.Caller;
  * reads, {@code add} also writes new keys, and {@code own} also overwrites and deletes. So that restic can back up with it,
  * {@code add} may also repeat a write of the same bytes, which changes nothing, and delete restic's locks, {@code locks/} and 64 hexadecimal digits.
  *
- * <p>{@link Caller#ANONYMOUS} can {@link #open} a bucket that has a {@link PublicGrant}, to find and list what the grants open. Anything else is {@code
+ * <p>Anybody can {@link #openPublic open} a bucket that has a {@link PublicGrant}, to find and list what the grants open. For {@link Caller#ANONYMOUS}, anything else is {@code
  * ACCESS_DENIED}, also a bucket that does not exist and, unless it may be listed, a missing key.
  *
  * <p>Thread-safe. Methods block, and throw {@link BucketException}, {@code UNAVAILABLE} without a majority of the members, or
@@ -44,6 +44,9 @@ public interface Buckets {
 
     /** Opens a bucket for one request. Reads then see every write that was acknowledged before this call, at any peer. */
     OpenBucket open(Caller caller, String name);
+
+    /** As {@link #open}, but for anybody. Only here do the bucket's grants count, so they open nothing outside of an API that asks for them. */
+    ReadableBucket openPublic(String name);
 
     /**
      * As {@link #open}, but the wait for the majority overlaps the upload of the content. Until another method is called, {@link OpenBucket#bucket}, {@link

@@ -26,12 +26,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>For one thread. Methods block and fail as those of {@link Buckets} do. A key has 1 to 1,024 bytes of UTF-8, and no NUL.
  */
 @ProviderType
-public interface OpenBucket {
+public interface OpenBucket extends ReadableBucket {
     /** The limit of one {@linkplain #note note} in UTF-8. */
     int MAX_NOTE_BYTES = 32 << 10;
-
-    /** The bucket's settings when it was opened. */
-    Bucket bucket();
 
     /** Sets the replication factors, from 1 to 100. Existing objects follow in the background. */
     Bucket setCopies(int min, int max);
@@ -65,12 +62,6 @@ public interface OpenBucket {
 
     /** Sets what runs every few seconds while a change waits for its copies. An exception from it ends the wait. */
     void whileWaiting(Runnable heartbeat);
-
-    /** The object with a key. */
-    Optional<StoredObject> find(String key);
-
-    /** Up to {@code query.max()} objects and common prefixes. */
-    Page<StoredObject> list(ListQuery query);
 
     /** Throws unless the caller may write this key now. Call it before receiving content that {@link #put} would refuse. For the role {@code add}, only the content shows whether the write of an existing key is a repetition. */
     void checkWrite(String key, Precondition condition);

@@ -17,7 +17,7 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.audit.AuditEntry;
@@ -151,29 +151,18 @@ final class AuditEndpoints {
     }
 
     private static Cursor<AuditExportLine> export(ClusterAudit entries) {
-        return new Cursor<>() {
-            @Override
-            public @Nullable AuditExportLine next() {
-                AuditEntry entry = entries.next();
-                if (entry != null) {
-                    return ClusterAudit.MISSING.equals(entry.result())
-                            ? new AuditExportLine(null, entry.peername() + ": " + entry.message())
-                            : new AuditExportLine(entry, null);
-                }
-                if (!entries.unreachable().isEmpty()) {
-                    throw new ClusterException(
-                            ErrorCode.UNAVAILABLE,
-                            "the export lacks the entries of " + String.join(", ", entries.unreachable())
-                                    + "; export them with --peer when they respond");
-                }
-                return null;
+        Cursor<AuditExportLine> lines = entries.map(entry -> ClusterAudit.MISSING.equals(entry.result())
+                ? new AuditExportLine(null, entry.peername() + ": " + entry.message())
+                : new AuditExportLine(entry, null));
+        return Cursors.followedBy(lines, () -> {
+            if (!entries.unreachable().isEmpty()) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "the export lacks the entries of " + String.join(", ", entries.unreachable())
+                                + "; export them with --peer when they respond");
             }
-
-            @Override
-            public void close() {
-                entries.close();
-            }
-        };
+            return null;
+        });
     }
 
     private List<AuditStatus> status() {

@@ -13,9 +13,7 @@
  */
 package org.pinion.access.keyring;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.pinion.access.keyring.LocalKeyring.Request;
+import org.pinion.common.RandomBytes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.NetworkSecret;
 import org.pinion.spi.ClusterException;
@@ -42,8 +41,6 @@ final class Rotation {
     /** Where an operator finds the current secret. */
     static final String PLACE =
             "\"secret\" in a member's pinion/cluster-secret.json, or without that file in its service.json";
-
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final PeerId self;
     private final List<PeerId> participants;
@@ -82,7 +79,7 @@ final class Rotation {
         requireAll(state -> state.current().equals(current) && state.previous().isEmpty()
                 ? ""
                 : "it is in an earlier rotation; finish that with \"secrets switch\" and \"secrets rm\"");
-        String secret = own.next().isEmpty() ? randomSecret() : own.next();
+        String secret = own.next().isEmpty() ? RandomBytes.hex(NetworkSecret.BYTES) : own.next();
         // This peer stores it first, so that a repetition distributes the same secret.
         apply(List.of(self), new Request("add", secret, null, null));
         apply(participants, new Request("add", secret, null, null));
@@ -132,12 +129,6 @@ final class Rotation {
         add(own.get());
         switchOver(own.get());
         remove(own.get());
-    }
-
-    private static String randomSecret() {
-        byte[] secret = new byte[NetworkSecret.BYTES];
-        RANDOM.nextBytes(secret);
-        return HexFormat.of().formatHex(secret);
     }
 
     private String who() {

@@ -15,18 +15,16 @@ package org.pinion.access.links;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.pinion.common.Hmac;
+import org.pinion.common.RandomBytes;
 import org.pinion.toolkit.internal.ShareLinks;
 
 /** The secret of a link: a prefix, its ID, its expiry and the HMAC of its record. Pure, except for {@link #newId}. */
@@ -36,7 +34,6 @@ final class LinkSecret {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern FORM =
             Pattern.compile(ShareLinks.SECRET_PREFIX + "(" + ID + ")([0-9a-f]{9})[\\w-]{43}");
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /**
      * What a secret says of itself, before anything is verified.
@@ -48,13 +45,7 @@ final class LinkSecret {
     private LinkSecret() {}
 
     static String newId() {
-        return HexFormat.of().formatHex(randomBytes(ID_BYTES));
-    }
-
-    static byte[] randomBytes(int count) {
-        byte[] bytes = new byte[count];
-        RANDOM.nextBytes(bytes);
-        return bytes;
+        return RandomBytes.hex(ID_BYTES);
     }
 
     static boolean isId(String text) {
@@ -83,18 +74,12 @@ final class LinkSecret {
     }
 
     private static byte[] sign(LinkRow link, byte[] key) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key, ALGORITHM));
-            for (String field : link.signedFields()) {
-                byte[] bytes = field.getBytes(StandardCharsets.UTF_8);
-                mac.update(
-                        ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
-                mac.update(bytes);
-            }
-            return mac.doFinal();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+        Mac mac = Hmac.withKey(ALGORITHM, key);
+        for (String field : link.signedFields()) {
+            byte[] bytes = field.getBytes(StandardCharsets.UTF_8);
+            mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+            mac.update(bytes);
         }
+        return mac.doFinal();
     }
 }

@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.pinion.common.RandomBytes;
 import org.pinion.json.document.DocumentField;
 import org.pinion.spi.access.internal.Sealer;
 import org.pinion.spi.part.Part;
@@ -141,7 +142,7 @@ final class SigningKeys {
 
     private String create(int generation) {
         String id = LinkSecret.newId();
-        store(id, generation, epochs.current(), LinkSecret.randomBytes(KEY_BYTES));
+        store(id, generation, epochs.current(), RandomBytes.of(KEY_BYTES));
         return id;
     }
 

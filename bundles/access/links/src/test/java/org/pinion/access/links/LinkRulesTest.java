@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.common.RandomBytes;
 import org.pinion.common.Redaction;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.toolkit.credential.CredentialOwner;
@@ -59,7 +60,7 @@ class LinkRulesTest {
         assertThat(Stream.generate(LinkSecret::newId).limit(100))
                 .doesNotHaveDuplicates()
                 .allMatch(LinkSecret::isId);
-        assertThat(LinkSecret.randomBytes(32)).isNotEqualTo(LinkSecret.randomBytes(32));
+        assertThat(RandomBytes.of(32)).isNotEqualTo(RandomBytes.of(32));
         assertThat(LinkSecret.isId(LinkSecret.of(link("ada"), KEY))).isFalse();
     }
 

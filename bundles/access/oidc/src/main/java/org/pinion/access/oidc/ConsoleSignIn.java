@@ -16,7 +16,6 @@ package org.pinion.access.oidc;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.RandomBytes;
 import org.pinion.json.model.oidc.OidcAuthorization;
 import org.pinion.json.model.oidc.OidcSession;
 import org.pinion.spi.ClusterException;
@@ -184,8 +184,6 @@ final class ConsoleSignIn {
     }
 
     private static String random() {
-        byte[] bytes = new byte[RANDOM_BYTES];
-        new SecureRandom().nextBytes(bytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(RandomBytes.of(RANDOM_BYTES));
     }
 }

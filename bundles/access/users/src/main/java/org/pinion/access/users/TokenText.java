@@ -14,9 +14,9 @@
 package org.pinion.access.users;
 
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import org.pinion.common.RandomBytes;
 import org.pinion.ipld.multiformats.Multihash;
 
 /**
@@ -41,7 +41,7 @@ final class TokenText {
     private TokenText() {}
 
     static String generate(String user) {
-        return PREFIX + idPrefix(user) + random(RANDOM_ID_BYTES) + "_" + random(SECRET_BYTES);
+        return PREFIX + idPrefix(user) + RandomBytes.hex(RANDOM_ID_BYTES) + "_" + RandomBytes.hex(SECRET_BYTES);
     }
 
     /** Whether a text has the form of an {@link InitialToken}, which is only a secret. */
@@ -68,11 +68,5 @@ final class TokenText {
 
     static byte[] sha256(String text) {
         return Multihash.sha256(text.getBytes(StandardCharsets.UTF_8)).digest();
-    }
-
-    private static String random(int count) {
-        byte[] bytes = new byte[count];
-        new SecureRandom().nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
     }
 }

@@ -14,12 +14,10 @@
 package org.pinion.api.s3;
 
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pinion.buckets.api.Buckets;
+import org.pinion.common.RandomBytes;
 import org.pinion.json.document.DocumentField;
 import org.pinion.json.model.buckets.AccessKeyInfo;
 import org.pinion.spi.ClusterException;
@@ -80,7 +79,6 @@ public final class AccessKeys implements SealedValues {
     private final Part<Sealer> sealer;
     private final Part<Users> users;
     private final InstantSource clock;
-    private final SecureRandom random = new SecureRandom();
 
     /** Only spares each request the decryption; whether a key is valid is always read from the records. */
     private final Map<Row, String> secrets = new ConcurrentHashMap<>();
@@ -195,8 +193,8 @@ public final class AccessKeys implements SealedValues {
                     ErrorCode.TOO_LARGE,
                     "the cluster has " + MAX_KEYS + " access keys, which is the limit; remove one");
         }
-        String id = "PK" + randomHex(ID_BYTES).toUpperCase(Locale.ROOT);
-        String secret = randomHex(SECRET_BYTES);
+        String id = "PK" + RandomBytes.hex(ID_BYTES).toUpperCase(Locale.ROOT);
+        String secret = RandomBytes.hex(SECRET_BYTES);
         Row row = new Row(
                 id,
                 user,
@@ -221,7 +219,7 @@ public final class AccessKeys implements SealedValues {
                     "the secret of the access key " + key.id
                             + " is not void; to replace it, create another key and revoke this one");
         }
-        String secret = randomHex(SECRET_BYTES);
+        String secret = RandomBytes.hex(SECRET_BYTES);
         return issue(key.withSecret(seal(key.id, parent, secret), parent, epochs.current()), secret);
     }
 
@@ -241,12 +239,6 @@ public final class AccessKeys implements SealedValues {
             signingKeys.put(key.row.id, known);
         }
         return known.bytes;
-    }
-
-    private String randomHex(int count) {
-        byte[] bytes = new byte[count];
-        random.nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
     }
 
     /** The secret of a derived key does not open if its record loses the parent. */

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.pinion.buckets.api.ListQuery;
 import org.pinion.buckets.api.ObjectContent;
 import org.pinion.buckets.api.OpenBucket;
+import org.pinion.buckets.api.ReadableBucket;
 import org.pinion.buckets.api.StoredObject;
 import org.pinion.common.http.ForwardingExchange;
 import org.pinion.common.http.HttpDates;
@@ -46,7 +47,7 @@ final class ReadOperations {
     /** An object, and the headers that only its bucket's users get. */
     private record Found(StoredObject object, Map<String, String> headers) {}
 
-    static StoredObject require(OpenBucket bucket, String key) {
+    static StoredObject require(ReadableBucket bucket, String key) {
         return bucket.find(key).orElseThrow(() -> new S3Exception(404, "NoSuchKey", "the bucket has no such key"));
     }
 
@@ -58,7 +59,7 @@ final class ReadOperations {
         S3Request request = call.request;
         Found found = call.read(request.bucket(), bucket -> {
             StoredObject object = require(bucket, request.key());
-            return new Found(object, call.isPublicRead() ? Map.of() : headersForUsers(bucket, object));
+            return new Found(object, bucket instanceof OpenBucket own ? headersForUsers(own, object) : Map.of());
         });
         ObjectContent content = found.object.content();
         Map<String, String> headers = ObjectHeaders.merged(headersOf(call, content), found.headers);

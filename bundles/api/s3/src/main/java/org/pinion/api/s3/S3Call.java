@@ -27,9 +27,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.buckets.api.Bucket;
 import org.pinion.buckets.api.BucketException;
+import org.pinion.buckets.api.Buckets;
 import org.pinion.buckets.api.ObjectBlocks;
 import org.pinion.buckets.api.ObjectContent;
 import org.pinion.buckets.api.OpenBucket;
+import org.pinion.buckets.api.ReadableBucket;
 import org.pinion.common.Waits;
 import org.pinion.common.http.HttpNumbers;
 import org.pinion.ipld.multiformats.PeerId;
@@ -82,7 +84,7 @@ final class S3Call {
     }
 
     /** Throws unless the bucket belongs to the user with an ID, or that is empty. */
-    static OpenBucket requireOwner(OpenBucket bucket, String expected) {
+    static <B extends ReadableBucket> B requireOwner(B bucket, String expected) {
         if (!expected.isEmpty()
                 && !expected.equals(XmlWriter.nameOf(bucket.bucket().user()))) {
             throw S3Exception.accessDenied("the bucket does not belong to the expected owner " + expected);
@@ -91,17 +93,17 @@ final class S3Call {
     }
 
     /** Reads from a bucket as the caller or, if that is denied, as anybody may. */
-    <T> T read(String bucket, Function<OpenBucket, T> reading) {
+    <T> T read(String bucket, Function<ReadableBucket, T> reading) {
         isPublicRead = isAnonymous();
         try {
-            return reading.apply(openAs(exchange.caller(), bucket));
+            return reading.apply(openForReading(bucket));
         } catch (BucketException refusal) {
             if (isPublicRead || refusal.reason() != BucketException.Reason.ACCESS_DENIED) {
                 throw refusal;
             }
             isPublicRead = true;
             try {
-                return reading.apply(openAs(Caller.ANONYMOUS, bucket));
+                return reading.apply(openForReading(bucket));
             } catch (BucketException second) {
                 throw second.reason() == BucketException.Reason.ACCESS_DENIED ? refusal : second;
             }
@@ -113,9 +115,10 @@ final class S3Call {
         return isPublicRead;
     }
 
-    private OpenBucket openAs(Caller caller, String bucket) {
+    private ReadableBucket openForReading(String bucket) {
+        Buckets buckets = services.buckets().get();
         return requireOwner(
-                services.buckets().get().open(caller, bucket),
+                isPublicRead ? buckets.openPublic(bucket) : buckets.open(exchange.caller(), bucket),
                 bucket.equals(request.bucket()) ? request.header(EXPECTED_OWNER) : "");
     }
 

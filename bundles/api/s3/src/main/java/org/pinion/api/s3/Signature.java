@@ -14,7 +14,6 @@
 package org.pinion.api.s3;
 
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -32,9 +31,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Hmac;
 import org.pinion.common.http.HttpDates;
 import org.pinion.common.http.HttpNumbers;
 import org.pinion.ipld.multiformats.Multihash;
@@ -271,13 +269,7 @@ record Signature(
     }
 
     static byte[] hmac(String algorithm, byte[] key, String text) {
-        try {
-            Mac mac = Mac.getInstance(algorithm);
-            mac.init(new SecretKeySpec(key, algorithm));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no " + algorithm, e);
-        }
+        return Hmac.withKey(algorithm, key).doFinal(text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

@@ -165,21 +165,7 @@ public final class ApiServer implements RunningServer {
         return next;
     }
 
-    /**
-     * Serves an API on the streams of a libp2p host. There is no TLS, because the host encrypts its connections. The
-     * caller still owns the host.
-     *
-     * @param clock used for the expiry of tokens
-     * @throws IOException if the request log cannot be opened
-     * @throws IllegalStateException if the host already has a handler for the protocol
-     */
-    public static ApiServer open(HttpApi api, InstantSource clock, Host host) throws IOException {
-        return open(
-                new ApiHandler(api, AccessControl.inMemory(clock, List.of(), null), List::of, MemoryBudget.UNLIMITED),
-                host);
-    }
-
-    /** Serves a handler on a libp2p host, and closes its request log on failure. */
+    /** Serves a handler on a libp2p host, which encrypts its connections and stays the caller's. A failure closes the request log. */
     static ApiServer open(ApiHandler own, Host host) throws IOException {
         try {
             return start(own, List.of(), 0, (server, http) -> List.of(new StreamConnector(server, host, http)));

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -268,14 +268,9 @@ final class ServerRegistry implements ProblemSource {
     }
 
     private void collectProblems() {
-        List<Problem> all = new ArrayList<>();
-        for (Entry entry : entries.values()) {
-            Problem problem = entry.failure;
-            if (problem != null) {
-                all.add(problem);
-            }
-        }
-        problems = List.copyOf(all);
+        problems = entries.values().stream()
+                .flatMap(entry -> Stream.ofNullable(entry.failure))
+                .toList();
     }
 
     private static void unregister(@Nullable ServiceRegistration<HttpListening> registration) {

@@ -45,6 +45,8 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.api.server.auth.AccessControl;
+import org.pinion.api.server.dispatch.ApiHandler;
 import org.pinion.api.server.transport.StreamConnector;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -55,6 +57,8 @@ import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamInput;
 import org.pinion.libp2p.host.NettyHostFactory;
+import org.pinion.spi.exec.MemoryBudget;
+import org.pinion.spi.http.HttpApi;
 import org.pinion.spi.http.HttpSettings;
 
 /** TLS with HTTP/2 and certificates that change; libp2p streams. */
@@ -117,7 +121,7 @@ class TransportsTest {
         String caller;
         try (Host serving = host();
                 Host asking = host();
-                ApiServer server = ApiServer.open(api, InstantSource.system(), serving)) {
+                ApiServer server = openOn(serving, api)) {
             assertThat(server.addresses()).isEmpty();
             asking.connect(serving.id(), serving.listenAddresses())
                     .toCompletableFuture()
@@ -150,7 +154,7 @@ class TransportsTest {
         EchoApi api = new EchoApi(EchoApi.settings(LOOPBACK));
         try (Host serving = host("/ip6/::1/tcp/0");
                 Host asking = host();
-                ApiServer server = ApiServer.open(api, InstantSource.system(), serving)) {
+                ApiServer server = openOn(serving, api)) {
             assertThat(server.addresses()).isEmpty();
             asking.connect(serving.id(), serving.listenAddresses())
                     .toCompletableFuture()
@@ -166,7 +170,7 @@ class TransportsTest {
         EchoApi api = new EchoApi(EchoApi.settings(LOOPBACK));
         try (Host serving = host();
                 Host asking = host();
-                ApiServer server = ApiServer.open(api, InstantSource.system(), serving)) {
+                ApiServer server = openOn(serving, api)) {
             asking.connect(serving.id(), serving.listenAddresses())
                     .toCompletableFuture()
                     .get(30, TimeUnit.SECONDS);
@@ -185,8 +189,7 @@ class TransportsTest {
     void anApiThatIsClosedIsNoLongerOffered() throws Exception {
         try (Host serving = host();
                 Host asking = host()) {
-            ApiServer.open(new EchoApi(EchoApi.settings(LOOPBACK)), InstantSource.system(), serving)
-                    .close();
+            openOn(serving, new EchoApi(EchoApi.settings(LOOPBACK))).close();
             asking.connect(serving.id(), serving.listenAddresses())
                     .toCompletableFuture()
                     .get(30, TimeUnit.SECONDS);
@@ -274,5 +277,10 @@ class TransportsTest {
         public X509Certificate[] getAcceptedIssuers() {
             return new X509Certificate[0];
         }
+    }
+
+    private static ApiServer openOn(Host host, HttpApi api) throws IOException {
+        AccessControl access = AccessControl.inMemory(InstantSource.system(), List.of(), null);
+        return ApiServer.open(new ApiHandler(api, access, List::of, MemoryBudget.UNLIMITED), host);
     }
 }

@@ -16,14 +16,13 @@ package org.pinion.maintenance.trash;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
@@ -430,36 +429,28 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
 
     private static Cursor<TrashEmptyResult> emptied(
             ClusterTrash cluster, Map<PeerId, Released> released, List<String> kept) {
-        Iterator<PeerId> peers = cluster.members().iterator();
-        return new Cursor<>() {
-            @Override
-            public @Nullable TrashEmptyResult next() {
-                if (peers.hasNext()) {
-                    PeerId peer = peers.next();
-                    return emptied(
-                            cluster,
-                            peer,
-                            released.getOrDefault(peer, new Released(0, 0)),
-                            peers.hasNext() ? List.of() : kept);
-                }
-                if (!cluster.silentPeers().isEmpty()) {
-                    throw new ClusterException(
-                            ErrorCode.UNAVAILABLE,
-                            "the trash was not emptied on " + String.join(", ", cluster.silentPeers())
-                                    + "; run the command again later");
-                }
-                if (!kept.isEmpty()) {
-                    throw new ClusterException(
-                            ErrorCode.BAD_REQUEST,
-                            "the trash has given the content up, but not all of it is erased: "
-                                    + ReportTexts.firstOf(kept, 3));
-                }
-                return null;
+        List<PeerId> peers = cluster.members();
+        Cursor<TrashEmptyResult> lines = Cursor.of(peers)
+                .map(peer -> emptied(
+                        cluster,
+                        peer,
+                        released.getOrDefault(peer, new Released(0, 0)),
+                        peer.equals(peers.get(peers.size() - 1)) ? kept : List.of()));
+        return Cursors.followedBy(lines, () -> {
+            if (!cluster.silentPeers().isEmpty()) {
+                throw new ClusterException(
+                        ErrorCode.UNAVAILABLE,
+                        "the trash was not emptied on " + String.join(", ", cluster.silentPeers())
+                                + "; run the command again later");
             }
-
-            @Override
-            public void close() {}
-        };
+            if (!kept.isEmpty()) {
+                throw new ClusterException(
+                        ErrorCode.BAD_REQUEST,
+                        "the trash has given the content up, but not all of it is erased: "
+                                + ReportTexts.firstOf(kept, 3));
+            }
+            return null;
+        });
     }
 
     private TrashSelection selection(TrashScope scope, EndpointCall call) {

@@ -35,6 +35,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.internal.LinkedContent;
@@ -85,7 +86,7 @@ final class TrashErasure {
     Map<PeerId, TrashProtocol.Released> eraseAll() {
         try {
             Optional.ofNullable(scope.history()).ifPresent(ClaimHistory::eraseAll);
-            var unused = unpin(linksTo(null));
+            var unused = unpin(linksTo(null), shards.state(), parts);
         } catch (ClusterException e) {
             // A disk that is too full for those records gets its space back only from the trash.
             if (e.code() == ErrorCode.STORAGE) {
@@ -141,24 +142,25 @@ final class TrashErasure {
         }
     }
 
-    /** A claim that has just ended may still have its pin, which would reach the trash after this command. Returns the pins that stay. */
-    private List<Cid> unpin(Collection<Cid> cids) {
-        List<Cid> pinned = cids.stream().filter(shards.state()::contains).toList();
+    /** Removes the pins that claims which have just ended still have, or else they would reach the trash later. Returns the CIDs that stay pinned. */
+    static List<Cid> unpin(Collection<Cid> cids, PinState state, Parts parts) {
+        List<Cid> pinned = cids.stream().filter(state::contains).toList();
         for (Cid cid : pinned) {
             Waits.await(
                     parts.of(PinOwners.class).get().reconcile(cid).thenApply(done -> true),
                     TIMEOUT,
                     "unpinning " + cid);
         }
-        if (!pinned.stream().allMatch(shards.state()::contains)) {
+        if (!pinned.stream().allMatch(state::contains)) {
             ClaimCopies.awaitTransit();
         }
-        return pinned.stream().filter(shards.state()::contains).toList();
+        return pinned.stream().filter(state::contains).toList();
     }
 
     private void flush() {
         linksTo(Set.copyOf(pending.keySet())).forEach(cid -> pending.putIfAbsent(cid, "the shared content " + cid));
-        unpin(pending.keySet()).forEach(cid -> keep(pending.get(cid) + " stays pinned for " + owners(cid)));
+        unpin(pending.keySet(), shards.state(), parts)
+                .forEach(cid -> keep(pending.get(cid) + " stays pinned for " + owners(cid)));
 
         for (TrashedPin found :
                 scope.cluster().lookup(List.copyOf(pending.keySet())).values()) {

@@ -28,6 +28,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.ByteArrays;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
@@ -182,10 +183,10 @@ final class TrashStore {
     }
 
     private Cursor<TrashEntry> entries(Cursor<TrashProtocol.Match> unpins) {
-        return unpins.map(unpin -> Optional.ofNullable(get(unpin.cid()))
-                        .filter(entry -> entry.unpinnedMillis() == unpin.unpinned()))
-                .filter(Optional::isPresent)
-                .map(Optional::orElseThrow);
+        return Cursors.present(
+                unpins,
+                unpin -> Optional.ofNullable(get(unpin.cid()))
+                        .filter(entry -> entry.unpinnedMillis() == unpin.unpinned()));
     }
 
     /** Moves removals from the journal into entries, in one write. A removal that was no unpin is only forgotten. */

@@ -13,14 +13,12 @@
  */
 package org.pinion.maintenance.trash;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -31,9 +29,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.access.internal.ByteQuotas;
 import org.pinion.spi.owner.OwnerMarks;
-import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.UserTrash;
 
@@ -42,8 +38,6 @@ import org.pinion.toolkit.internal.UserTrash;
  * name it. For one thread; blocks.
  */
 final class UserErasure {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private final String user;
     private final ClusterTrash cluster;
     private final TrashedShards shards;
@@ -96,18 +90,7 @@ final class UserErasure {
     }
 
     private void flush() {
-        PinState state = shards.state();
-        List<Cid> pinned = pending.stream().filter(state::contains).toList();
-        // A claim that has just ended may still have its pin, which would reach the trash after this command.
-        for (Cid cid : pinned) {
-            Waits.await(
-                    parts.of(PinOwners.class).get().reconcile(cid).thenApply(done -> true),
-                    TIMEOUT,
-                    "unpinning " + cid);
-        }
-        if (!pinned.stream().allMatch(state::contains)) {
-            ClaimCopies.awaitTransit();
-        }
+        var unused = TrashErasure.unpin(pending, shards.state(), parts);
         List<Pin> pins = cluster.lookup(List.copyOf(pending)).values().stream()
                 .map(TrashedPin::pin)
                 .filter(pin -> OwnerMarks.of(pin).operators() == null)

@@ -18,6 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
@@ -96,6 +97,17 @@ public final class ChangeLogs {
         return recordLog()
                 .map(log -> new Place(pins.get().end(), log.nextChange()))
                 .orElse(null);
+    }
+
+    /** As {@link #end}, but fails with {@code NOT_SUPPORTED} if there is no log. */
+    public Place requireEnd() {
+        Place end = end();
+        if (end == null) {
+            throw new ClusterException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "the consensus component keeps no log of changed records; use crdt or raft");
+        }
+        return end;
     }
 
     /** The next changes; null if the place is unusable, so that the reader has to read all its records. */

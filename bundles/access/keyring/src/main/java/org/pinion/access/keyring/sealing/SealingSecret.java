@@ -16,7 +16,6 @@ package org.pinion.access.keyring.sealing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -27,6 +26,7 @@ import java.util.stream.Collectors;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.pinion.common.RandomBytes;
 import org.pinion.ipld.multiformats.Multihash;
 
 /** One key for AES-256-GCM. A secret from a rotation has 192 random bits, and ends with a marker and its generation. So every peer
@@ -49,12 +49,12 @@ final class SealingSecret {
     }
 
     static SealingSecret generate() {
-        return new SealingSecret(random(BYTES));
+        return new SealingSecret(RandomBytes.of(BYTES));
     }
 
     /** A new secret of the next generation. */
     SealingSecret successor() {
-        return new SealingSecret(ByteBuffer.wrap(random(BYTES))
+        return new SealingSecret(ByteBuffer.wrap(RandomBytes.of(BYTES))
                 .put(MARKER_AT, MARKER)
                 .putShort(BYTES - Short.BYTES, (short) (generation() + 1))
                 .array());
@@ -96,7 +96,7 @@ final class SealingSecret {
     /** Returns a random nonce, the ciphertext and the tag. */
     byte[] encrypt(byte[] plaintext, byte[] context) {
         try {
-            byte[] nonce = random(NONCE_BYTES);
+            byte[] nonce = RandomBytes.of(NONCE_BYTES);
             byte[] encrypted = cipher(Cipher.ENCRYPT_MODE, nonce, context).doFinal(plaintext);
             return ByteBuffer.allocate(nonce.length + encrypted.length)
                     .put(nonce)
@@ -125,11 +125,5 @@ final class SealingSecret {
         cipher.init(mode, new SecretKeySpec(bytes, "AES"), new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
         cipher.updateAAD(context);
         return cipher;
-    }
-
-    private static byte[] random(int count) {
-        byte[] random = new byte[count];
-        new SecureRandom().nextBytes(random);
-        return random;
     }
 }

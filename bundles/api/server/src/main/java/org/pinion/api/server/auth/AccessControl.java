@@ -17,9 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,6 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.RandomBytes;
 import org.pinion.spi.access.ApiAuthentication;
 import org.pinion.spi.access.Authenticator;
 import org.pinion.spi.access.internal.AuditLog;
@@ -203,9 +202,7 @@ public final class AccessControl implements ApiAuthentication {
     public synchronized String internalToken() {
         String token = internalToken;
         if (token == null) {
-            byte[] random = new byte[32];
-            new SecureRandom().nextBytes(random);
-            token = HexFormat.of().formatHex(random);
+            token = RandomBytes.hex(32);
             internalToken = token;
         }
         return token;

@@ -17,7 +17,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
@@ -28,6 +27,7 @@ import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.pinion.common.RandomBytes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.internal.BrowserSignIn;
@@ -47,7 +47,6 @@ final class BrowserSessions implements BrowserSignIn {
 
     private final InstantSource clock;
     private final Supplier<String> secret;
-    private final SecureRandom random = new SecureRandom();
 
     /** By the digest of their code, so that the time of a lookup reveals nothing. */
     private final Map<String, Pending> codes = new HashMap<>();
@@ -77,7 +76,7 @@ final class BrowserSessions implements BrowserSignIn {
                     MAX_CODES + " sign-in links are unused; try again in " + CODE_LIFETIME.toMinutes()
                             + " minutes, or sign in with a token");
         }
-        String code = HexFormat.of().formatHex(randomBytes(CODE_BYTES));
+        String code = RandomBytes.hex(CODE_BYTES);
         codes.put(digest(code), new Pending(authorization, now.plus(CODE_LIFETIME)));
         return code;
     }
@@ -91,7 +90,7 @@ final class BrowserSessions implements BrowserSignIn {
                     ErrorCode.NOT_FOUND,
                     "the sign-in link has been used or has expired; \"ipfs-cluster-ctl console\" prints a new one");
         }
-        byte[] nonce = randomBytes(NONCE_BYTES);
+        byte[] nonce = RandomBytes.of(NONCE_BYTES);
         String plain = now.plus(SESSION_LIFETIME).getEpochSecond() + " " + pending.authorization;
         try {
             byte[] sealed = cipher(Cipher.ENCRYPT_MODE, nonce).doFinal(plain.getBytes(UTF_8));
@@ -131,12 +130,6 @@ final class BrowserSessions implements BrowserSignIn {
                 new SecretKeySpec(RequestAuthenticator.sha256("browser sessions " + secret.get()), "AES"),
                 new GCMParameterSpec(TAG_BITS, beginningWithNonce, 0, NONCE_BYTES));
         return cipher;
-    }
-
-    private byte[] randomBytes(int count) {
-        byte[] bytes = new byte[count];
-        random.nextBytes(bytes);
-        return bytes;
     }
 
     private static String digest(String code) {

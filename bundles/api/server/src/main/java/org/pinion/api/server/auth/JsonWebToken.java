@@ -20,14 +20,12 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Hmac;
 import org.pinion.json.PlainJson;
 
 /**
@@ -123,13 +121,7 @@ final class JsonWebToken {
     }
 
     private static byte[] hmac(String algorithm, String text, byte[] key) {
-        try {
-            Mac mac = Mac.getInstance(algorithm);
-            mac.init(new SecretKeySpec(key, algorithm));
-            return mac.doFinal(text.getBytes(StandardCharsets.US_ASCII));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
+        return Hmac.withKey(algorithm, key).doFinal(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     private static String encode(byte[] bytes) {

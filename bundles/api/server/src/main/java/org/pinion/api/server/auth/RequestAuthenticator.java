@@ -15,12 +15,12 @@ package org.pinion.api.server.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.RandomBytes;
 import org.pinion.ipld.multiformats.Multihash;
 
 /**
@@ -30,14 +30,13 @@ import org.pinion.ipld.multiformats.Multihash;
 public final class RequestAuthenticator {
     private final Map<String, byte[]> digests = new LinkedHashMap<>();
     private final Map<String, byte[]> keys = new LinkedHashMap<>();
-    private final byte[] unknownUserSecret = new byte[32];
+    private final byte[] unknownUserSecret = RandomBytes.of(32);
     private final boolean required;
     private final InstantSource clock;
 
     public RequestAuthenticator(Map<String, String> users, InstantSource clock) {
         this.required = !users.isEmpty();
         this.clock = clock;
-        new SecureRandom().nextBytes(unknownUserSecret);
         // an empty user name or password is never accepted, even if it is configured
         users.forEach((user, password) -> {
             if (!user.isEmpty() && !password.isEmpty()) {

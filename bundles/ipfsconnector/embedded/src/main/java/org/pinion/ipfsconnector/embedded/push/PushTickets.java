@@ -13,12 +13,11 @@
  */
 package org.pinion.ipfsconnector.embedded.push;
 
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.pinion.common.RandomBytes;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -42,9 +41,7 @@ final class PushTickets {
 
     /** A text that cannot be guessed. */
     static String newSecret() {
-        byte[] secret = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(secret);
-        return HexFormat.of().formatHex(secret);
+        return RandomBytes.hex(SECRET_BYTES);
     }
 
     /** Returns the secret of a new ticket. */

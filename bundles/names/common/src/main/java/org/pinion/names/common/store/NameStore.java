@@ -394,27 +394,12 @@ public final class NameStore {
         change(name).put(end).commit(Durability.LOCAL);
     }
 
-    /** Writes a version. */
-    public void put(String name, NameVersion version) {
-        add(name).put(version).commit(Durability.LOCAL);
+    /** Writes a version, an attempt, a key or the head of a name. */
+    public void put(String name, NameRow row) {
+        add(name).put(row).commit(Durability.LOCAL);
     }
 
-    /** Writes an attempt. */
-    public void put(String name, PublishAttempt attempt) {
-        add(name).put(attempt).commit(Durability.LOCAL);
-    }
-
-    /** Writes a key. */
-    public void put(String name, NameKey key) {
-        add(name).put(key).commit(Durability.LOCAL);
-    }
-
-    /** Writes the head of a name. */
-    public void put(String name, NameHead head) {
-        add(name).put(head).commit(Durability.LOCAL);
-    }
-
-    /** A head as {@link #put(String, NameHead)} stores it. */
+    /** A head as {@link #put(String, NameRow)} stores it. */
     public ClusterRecord record(String name, NameHead head) {
         return new ClusterRecord(namespace.table().name(), key(name, head), DagCbor.encode(head.row()));
     }

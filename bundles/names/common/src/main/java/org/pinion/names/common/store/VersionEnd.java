@@ -40,11 +40,6 @@ public record VersionEnd(String id, Instant time, Cause cause) implements NameRo
         this(id, time, byOwner ? Cause.OWNER : Cause.OTHER);
     }
 
-    /** Whether the name's own user has brought it about, and may therefore undo it. */
-    public boolean byOwner() {
-        return cause == Cause.OWNER || cause == Cause.REPLACED;
-    }
-
     /** A row without a cause says only whether the owner has unpinned it. */
     static VersionEnd read(String id, Map<?, ?> row) {
         Instant time = RowFields.time(row, "time");

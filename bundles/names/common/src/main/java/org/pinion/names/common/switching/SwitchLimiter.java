@@ -14,8 +14,9 @@
 package org.pinion.names.common.switching;
 
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
@@ -43,22 +44,12 @@ public final class SwitchLimiter {
             slots.release();
             throw e;
         }
-        return new Cursor<>() {
-            private boolean isClosed;
-
-            @Override
-            public @Nullable T next() {
-                return reports.next();
+        AtomicBoolean isClosed = new AtomicBoolean();
+        return Cursors.generate(reports::next, () -> {
+            if (!isClosed.getAndSet(true)) {
+                slots.release();
+                reports.close();
             }
-
-            @Override
-            public void close() {
-                if (!isClosed) {
-                    isClosed = true;
-                    slots.release();
-                    reports.close();
-                }
-            }
-        };
+        });
     }
 }
