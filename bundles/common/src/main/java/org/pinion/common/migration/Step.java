@@ -24,7 +24,8 @@ enum Step {
     DELETE_UNUSED_ROWS("deleting the rows that only earlier releases read"),
     CONVERT_LAYOUT_MARKS("converting the marks of its layouts"),
     INDEX_TRASH("indexing the trash"),
-    ADD_DOTS_TO_RECORD_LOG("converting the change log of the cluster records");
+    ADD_DOTS_TO_RECORD_LOG("converting the change log of the cluster records"),
+    CONVERT_MEMBER_LIST("converting the list of members");
 
     /** The numbers below it were the formats of 0.4.0 and earlier releases. */
     static final int FIRST = 7;
@@ -51,6 +52,7 @@ enum Step {
             case CONVERT_LAYOUT_MARKS -> LayoutMarks.convert(rows);
             case INDEX_TRASH -> new TrashIndexing(rows).run();
             case ADD_DOTS_TO_RECORD_LOG -> RecordLogDots.add(rows);
+            case CONVERT_MEMBER_LIST -> MemberIds.convert(rows);
         }
     }
 }

@@ -24,8 +24,6 @@ final class UnusedRows {
                 .deleteAll(Space.META, "consensus/raft/records-capable")
                 .deleteAll(Space.META, "consensus/raft/commit-pins")
                 .delete(Space.META, Rewriter.key("consensus/raft/records"))
-                .delete(Space.META, Rewriter.key("cluster/names"))
-                .delete(Space.META, Rewriter.key("maintenance/repair/peers"))
                 .deleteAll(Space.META, "requests/e")
                 .deleteAll(Space.META, "requests/r")
                 .deleteAll(Space.META, "requests/lreview");
