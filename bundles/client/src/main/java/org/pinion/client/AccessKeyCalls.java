@@ -63,11 +63,11 @@ public final class AccessKeyCalls {
     }
 
     private DocumentRequest request(String route, Scope scope) {
-        DocumentRequest request = calls.request("POST", route)
+        return calls.request("POST", route)
                 .withUnlessEmpty("user", scope.user())
                 .withUnlessEmpty("prefix", scope.prefix())
-                .with("role", scope.role().text());
-        return scope.buckets().isEmpty() ? request : request.with("bucket", scope.buckets());
+                .with("role", scope.role().text())
+                .withUnlessEmpty("bucket", scope.buckets());
     }
 
     /** The keys, without their secrets. */

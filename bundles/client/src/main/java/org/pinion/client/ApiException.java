@@ -14,6 +14,8 @@
 package org.pinion.client;
 
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An API answered with an error, or could not be reached. */
@@ -66,5 +68,17 @@ public final class ApiException extends RuntimeException {
      */
     public boolean isAbsentFeature() {
         return code == 404 && String.valueOf(getMessage()).startsWith("this request needs the feature ");
+    }
+
+    /** The result of a request, or nothing if it fails with this code. Every other failure is thrown. */
+    public static <T> Optional<T> emptyOn(int code, Supplier<T> request) {
+        try {
+            return Optional.of(request.get());
+        } catch (ApiException e) {
+            if (e.code != code) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 }

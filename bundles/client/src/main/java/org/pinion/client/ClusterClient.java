@@ -18,7 +18,6 @@ import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -167,7 +166,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
     /** Lets a peer in. */
     public PeerInfo addPeer(PeerId peer) {
         byte[] body = ("{\"peer_id\":\"" + peer + "\"}").getBytes(StandardCharsets.UTF_8);
-        return http.post("/peers", body, in -> in.read(PeerInfo.class));
+        return http.single("POST", "/peers", body, in -> in.read(PeerInfo.class));
     }
 
     /** Ends a peer's membership. */
@@ -199,10 +198,8 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
 
     /** What differs between the settings of the contacted peer and another's, and should not. Pinion only. */
     public List<SettingDifference> compareSettings(PeerId peer) {
-        List<SettingDifference> all = new ArrayList<>();
-        http.stream("GET", "/config/diff/" + peer, in -> in.read(SettingDifference.class))
-                .forEach(all::add);
-        return all;
+        return http.stream("GET", "/config/diff/" + peer, in -> in.read(SettingDifference.class))
+                .take(Integer.MAX_VALUE);
     }
 
     /**
@@ -469,17 +466,13 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
 
     /** Valid metrics of a name. */
     public List<Metric> metrics(String name) {
-        List<Metric> all = new ArrayList<>();
-        http.stream("GET", "/monitor/metrics/" + encode(name).replace("+", "%20"), in -> in.read(Metric.class))
-                .forEach(all::add);
-        return all;
+        return http.stream("GET", "/monitor/metrics/" + encode(name).replace("+", "%20"), in -> in.read(Metric.class))
+                .take(Integer.MAX_VALUE);
     }
 
     /** Alerts, newest first. */
     public List<Alert> alerts() {
-        List<Alert> all = new ArrayList<>();
-        http.stream("GET", "/health/alerts", ApiRecords::alert).forEach(all::add);
-        return all;
+        return http.stream("GET", "/health/alerts", ApiRecords::alert).take(Integer.MAX_VALUE);
     }
 
     /** What went over the cluster's network so far, by protocol. */
@@ -572,7 +565,7 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
      */
     public InputStream request(String method, String target) {
         checkRequestLine(method, target);
-        return http.body(method, target);
+        return http.body(method, target, null);
     }
 
     /** As {@link #request(String, String)}, with a small body such as a JSON document. */
@@ -599,10 +592,6 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
 
     /** Every segment by itself: slashes stay. */
     static String encodePath(String path) {
-        List<String> segments = new ArrayList<>();
-        for (String segment : path.split("/", -1)) {
-            segments.add(encode(segment).replace("+", "%20"));
-        }
-        return String.join("/", segments);
+        return encode(path).replace("+", "%20").replace("%2F", "/");
     }
 }

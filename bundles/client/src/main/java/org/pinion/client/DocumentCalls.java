@@ -43,7 +43,7 @@ public final class DocumentCalls {
     /** Posts a record as JSON to an endpoint that returns one document. */
     public <T extends Record & Document> T post(String target, Record body, Class<T> response) {
         ClusterClient.checkRequestLine("POST", target);
-        return http.post(target, Documents.toJson(body), in -> in.document(response));
+        return http.single("POST", target, Documents.toJson(body), in -> in.document(response));
     }
 
     /** Gets an array of documents. */

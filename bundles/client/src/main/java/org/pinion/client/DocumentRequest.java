@@ -89,6 +89,10 @@ final class DocumentRequest {
         return value.isEmpty() ? this : with(name, value);
     }
 
+    DocumentRequest withUnlessEmpty(String name, List<?> values) {
+        return values.isEmpty() ? this : with(name, values);
+    }
+
     DocumentRequest with(QueryString more) {
         query = query.with(more);
         return this;
@@ -171,7 +175,7 @@ final class DocumentRequest {
 
     /** The body as it arrives. */
     InputStream bytes() {
-        return exchange(target -> http.body(method, target));
+        return exchange(target -> http.body(method, target, null));
     }
 
     private <T> T outcome(Cursor<T> rows, Predicate<T> isComplete, Consumer<? super T> progress) {

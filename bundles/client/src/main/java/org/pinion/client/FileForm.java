@@ -13,10 +13,8 @@
  */
 package org.pinion.client;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.pinion.client.http.ChunkedOutput;
 import org.pinion.client.http.StreamedBody;
@@ -38,12 +36,8 @@ final class FileForm extends StreamedBody {
 
     @Override
     protected void write(ChunkedOutput out) throws IOException {
-        copy(text("--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"\r\n\r\n"), out);
+        out.text("--" + boundary + "\r\nContent-Disposition: form-data; name=\"file\"\r\n\r\n");
         copy(content, out);
-        copy(text("\r\n--" + boundary + "--\r\n"), out);
-    }
-
-    private static InputStream text(String text) {
-        return new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII));
+        out.text("\r\n--" + boundary + "--\r\n");
     }
 }

@@ -55,13 +55,11 @@ public final class GraphDot {
         ipfsPeers().forEach(this::ipfsNode);
         missingNodes();
         out.append("}\n\n/* connections between peers */\n");
-        graph.clusterLinks().entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(BY_TEXT))
-                .forEach(entry -> entry.getValue().forEach(to -> edge(entry.getKey(), to)));
+        edges(graph.clusterLinks(), clusterNodes);
         out.append("\n/* peers and their IPFS nodes */\n");
         toIpfs();
         out.append("\n/* connections between IPFS nodes */\n");
-        ipfsEdges();
+        edges(graph.ipfsLinks(), ipfsNodes);
         return out.append('}').toString();
     }
 
@@ -124,10 +122,11 @@ public final class GraphDot {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     }
 
-    private void edge(PeerId from, PeerId to) {
-        String target = clusterNodes.get(to);
-        if (target != null) {
-            out.append(clusterNodes.get(from)).append(" -> ").append(target).append('\n');
+    private void edges(Map<PeerId, List<PeerId>> links, Map<PeerId, String> nodes) {
+        for (PeerId from : sorted(links.keySet())) {
+            links.getOrDefault(from, List.of()).stream()
+                    .filter(nodes::containsKey)
+                    .forEach(to -> out.append(nodes.get(from) + " -> " + nodes.get(to) + "\n"));
         }
     }
 
@@ -142,19 +141,5 @@ public final class GraphDot {
                 out.append(ipfsNodes.get(node)).append('\n');
             }
         }
-    }
-
-    private void ipfsEdges() {
-        graph.ipfsLinks().entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(BY_TEXT))
-                .forEach(entry -> entry.getValue().forEach(to -> {
-                    String target = ipfsNodes.get(to);
-                    if (target != null) {
-                        out.append(ipfsNodes.get(entry.getKey()))
-                                .append(" -> ")
-                                .append(target)
-                                .append('\n');
-                    }
-                }));
     }
 }

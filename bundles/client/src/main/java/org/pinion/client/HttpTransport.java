@@ -100,10 +100,6 @@ final class HttpTransport implements AutoCloseable {
         return single(method, target, null, reader);
     }
 
-    <T> T post(String target, byte[] body, DocumentCursor.Reader<T> reader) {
-        return single("POST", target, body, reader);
-    }
-
     /** A POST without a body, with a hop-by-hop header whose absence tells the server that a proxy is in between. */
     <T> T postDirect(String target, DocumentCursor.Reader<T> reader) {
         Map<String, String> head = new LinkedHashMap<>(headers);
@@ -135,10 +131,6 @@ final class HttpTransport implements AutoCloseable {
     }
 
     /** The body of a response as it arrives. */
-    InputStream body(String method, String target) {
-        return body(method, target, null);
-    }
-
     InputStream body(String method, String target, byte @Nullable [] content) {
         return new ResponseBody(exchange(method, target, content));
     }

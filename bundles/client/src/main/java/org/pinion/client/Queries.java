@@ -13,16 +13,15 @@
  */
 package org.pinion.client;
 
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.unixfs.DirectoryLimits;
 import org.pinion.ipld.dag.unixfs.FileAttributes;
 import org.pinion.ipld.dag.unixfs.UnixFsNode;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.adder.AddAttributes;
@@ -36,21 +35,16 @@ final class Queries {
 
     static String of(PinOptions options) {
         StringBuilder out = new StringBuilder(200);
-        Instant expireAt = options.expireAt();
-        if (expireAt != null) {
-            add(out, "expire-at", expireAt.toString());
-        }
+        add(out, "expire-at", options.expireAt());
         options.metadata().forEach((key, value) -> add(out, "meta-" + key, value));
         add(out, "mode", options.mode().text());
         add(out, "name", options.name());
         if (!options.origins().isEmpty()) {
             add(out, "origins", joined(options.origins()));
         }
-        if (options.pinUpdate() != null) {
-            add(out, "pin-update", options.pinUpdate().toString());
-        }
-        add(out, "replication-max", Integer.toString(options.replicationMax()));
-        add(out, "replication-min", Integer.toString(options.replicationMin()));
+        add(out, "pin-update", options.pinUpdate());
+        add(out, "replication-max", options.replicationMax());
+        add(out, "replication-min", options.replicationMin());
         add(out, "shard-size", Long.toUnsignedString(options.shardSize()));
         add(out, "user-allocations", joined(options.userAllocations()));
         return out.toString();
@@ -59,25 +53,25 @@ final class Queries {
     static String of(AddParams params) {
         StringBuilder out = new StringBuilder(of(params.pin()));
         add(out, "chunker", params.chunker());
-        add(out, "cid-version", Integer.toString(params.cidVersion()));
+        add(out, "cid-version", params.cidVersion());
         add(out, "format", params.format());
         add(out, "hash", params.hash());
-        add(out, "hidden", Boolean.toString(params.hidden()));
+        add(out, "hidden", params.hidden());
         if (params.inlineLimitBytes() > 0) {
             // not in the reference, so only where it is wanted
             add(out, "inline", "true");
-            add(out, "inline-limit", Integer.toString(params.inlineLimitBytes()));
+            add(out, "inline-limit", params.inlineLimitBytes());
         }
         add(out, "layout", params.layout());
-        add(out, "local", Boolean.toString(params.local()));
-        add(out, "no-pin", Boolean.toString(params.noPin()));
-        add(out, "nocopy", Boolean.toString(params.noCopy()));
-        add(out, "progress", Boolean.toString(params.progress()));
-        add(out, "raw-leaves", Boolean.toString(params.rawLeaves()));
+        add(out, "local", params.local());
+        add(out, "no-pin", params.noPin());
+        add(out, "nocopy", params.noCopy());
+        add(out, "progress", params.progress());
+        add(out, "raw-leaves", params.rawLeaves());
         add(out, "recursive", "true");
-        add(out, "shard", Boolean.toString(params.shard()));
+        add(out, "shard", params.shard());
         add(out, "stream-channels", "true");
-        add(out, "wrap-with-directory", Boolean.toString(params.wrap()));
+        add(out, "wrap-with-directory", params.wrap());
         ours(out, params);
         return out.toString();
     }
@@ -89,21 +83,21 @@ final class Queries {
             add(out, "empty-dirs", "false");
         }
         if (params.maxFileLinks() != usual.maxFileLinks()) {
-            add(out, "max-file-links", Integer.toString(params.maxFileLinks()));
+            add(out, "max-file-links", params.maxFileLinks());
         }
         if (params.hamtThresholdBytes() != usual.hamtThresholdBytes()) {
-            add(out, "hamt-threshold", Long.toString(params.hamtThresholdBytes()));
+            add(out, "hamt-threshold", params.hamtThresholdBytes());
         }
         DirectoryLimits folders = params.directories();
         if (!folders.equals(usual.directories())) {
             add(out, "hamt-estimate", folders.estimate().name().toLowerCase(Locale.ROOT));
-            add(out, "max-directory-links", Integer.toString(folders.maxLinks()));
-            add(out, "max-hamt-fanout", Integer.toString(folders.fanout()));
+            add(out, "max-directory-links", folders.maxLinks());
+            add(out, "max-hamt-fanout", folders.fanout());
         }
         AddAttributes kept = params.attributes();
         if (!kept.isEmpty()) {
-            add(out, "preserve-mode", Boolean.toString(kept.preserveMode()));
-            add(out, "preserve-mtime", Boolean.toString(kept.preserveMtime()));
+            add(out, "preserve-mode", kept.preserveMode());
+            add(out, "preserve-mtime", kept.preserveMtime());
             of(kept.fixed()).forEach((name, value) -> add(out, name.equals("mode") ? "file-mode" : name, value));
         }
     }
@@ -125,31 +119,19 @@ final class Queries {
     /** Conditions and a page of a list. */
     static String of(PinQuery query, Page page) {
         StringBuilder out = new StringBuilder(100);
-        String name = query.name();
-        if (name != null) {
-            add(out, "name", name);
-        }
+        add(out, "name", query.name());
         if (!query.namePrefix().isEmpty()) {
             add(out, "name-prefix", query.namePrefix());
         }
         query.metadata().forEach((key, value) -> add(out, "meta-" + key, value));
-        Instant from = query.createdFrom();
-        if (from != null) {
-            add(out, "created-after", from.toString());
-        }
-        Instant before = query.createdBefore();
-        if (before != null) {
-            add(out, "created-before", before.toString());
-        }
+        add(out, "created-after", query.createdFrom());
+        add(out, "created-before", query.createdBefore());
         if (!query.types().isEmpty()) {
             add(out, "type", query.types().stream().map(PinType::text).collect(Collectors.joining(",")));
         }
-        Cid after = page.after();
-        if (after != null) {
-            add(out, "after", after.toString());
-        }
+        add(out, "after", page.after());
         if (page.limit() > 0) {
-            add(out, "limit", Integer.toString(page.limit()));
+            add(out, "limit", page.limit());
         }
         return out.toString();
     }
@@ -167,10 +149,13 @@ final class Queries {
         return values.stream().map(Object::toString).collect(Collectors.joining(","));
     }
 
-    private static void add(StringBuilder out, String name, String value) {
-        out.append(out.length() == 0 ? "" : "&")
-                .append(ClusterClient.encode(name))
-                .append('=')
-                .append(ClusterClient.encode(value));
+    /** Appends a parameter, unless its value is null. */
+    private static void add(StringBuilder out, String name, @Nullable Object value) {
+        if (value != null) {
+            out.append(out.length() == 0 ? "" : "&")
+                    .append(ClusterClient.encode(name))
+                    .append('=')
+                    .append(ClusterClient.encode(value.toString()));
+        }
     }
 }

@@ -57,13 +57,9 @@ public final class RemoteAccessCalls {
         DocumentRequest request = calls.request("POST", "/remote")
                 .with("new-authority", options.newAuthority())
                 .with("acme", options.acme())
-                .with("own-files", options.ownFiles());
-        if (!options.user().isEmpty()) {
-            request.with("user", options.user());
-        }
-        if (!options.addresses().isEmpty()) {
-            request.with("address", options.addresses());
-        }
+                .with("own-files", options.ownFiles())
+                .withUnlessEmpty("user", options.user())
+                .withUnlessEmpty("address", options.addresses());
         return withPorts(request, options.ports()).one(RemoteAccessStatus.class);
     }
 
@@ -89,10 +85,8 @@ public final class RemoteAccessCalls {
      * @param hosts empty leaves them as they are
      */
     public RemoteAccessStatus setAddress(String peer, List<String> hosts, Ports ports) {
-        DocumentRequest request = calls.request("POST", "/remote/address").with("peer", peer);
-        if (!hosts.isEmpty()) {
-            request.with("host", hosts);
-        }
+        DocumentRequest request =
+                calls.request("POST", "/remote/address").with("peer", peer).withUnlessEmpty("host", hosts);
         return withPorts(request, ports).one(RemoteAccessStatus.class);
     }
 

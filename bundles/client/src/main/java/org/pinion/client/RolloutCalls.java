@@ -52,21 +52,17 @@ public final class RolloutCalls {
         DocumentRequest request = calls.request("POST", "/plugins")
                 .with("file", name)
                 .with("name", name)
-                .with("all-peers", options.tags().isEmpty());
-        assign(request, "set", options.settings());
-        assign(request, "set-secret", options.secrets());
-        assign(request, "tag", options.tags());
+                .with("all-peers", options.tags().isEmpty())
+                .withUnlessEmpty("set", pairs(options.settings()))
+                .withUnlessEmpty("set-secret", pairs(options.secrets()))
+                .withUnlessEmpty("tag", pairs(options.tags()));
         return await(request.withBody(content), progress);
     }
 
-    private static void assign(DocumentRequest request, String parameter, Map<String, String> values) {
-        if (!values.isEmpty()) {
-            request.with(
-                    parameter,
-                    values.entrySet().stream()
-                            .map(one -> one.getKey() + "=" + one.getValue())
-                            .toList());
-        }
+    private static List<String> pairs(Map<String, String> values) {
+        return values.entrySet().stream()
+                .map(one -> one.getKey() + "=" + one.getValue())
+                .toList();
     }
 
     /** The state of each plugin on each member. */

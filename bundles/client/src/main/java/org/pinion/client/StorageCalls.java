@@ -131,7 +131,7 @@ public final class StorageCalls {
         Optional<Pin> pin = Optional.empty();
         polling.settle();
         while (true) {
-            pin = pin.or(() -> lookUp(cid));
+            pin = pin.or(() -> ApiException.emptyOn(404, () -> client.allocation(cid)));
             Cid awaited = pin.filter(one -> one.type() == PinType.META)
                     .map(Pin::reference)
                     .orElse(cid);
@@ -140,17 +140,6 @@ public final class StorageCalls {
                 return;
             }
             polling.pause();
-        }
-    }
-
-    private Optional<Pin> lookUp(Cid cid) {
-        try {
-            return Optional.of(client.allocation(cid));
-        } catch (ApiException e) {
-            if (e.code() != 404) {
-                throw e;
-            }
-            return Optional.empty();
         }
     }
 }

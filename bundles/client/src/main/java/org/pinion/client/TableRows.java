@@ -113,11 +113,16 @@ public final class TableRows {
      * @param leader is marked behind its name; null = there is none
      */
     public static List<List<String>> peer(PeerInfo peer, @Nullable PeerId leader) {
-        List<String> row = new ArrayList<>(peer(peer).get(0));
-        if (isLeader(peer.id(), leader)) {
-            row.set(0, (row.get(0) + " (leader)").strip());
-        }
-        return List.of(row);
+        IpfsId ipfs = peer.ipfs();
+        boolean alone = !peer.error().isEmpty();
+        String error = alone ? peer.error() : ipfs == null ? "" : ipfs.error();
+        return List.of(List.of(
+                isLeader(peer.id(), leader) ? (peer.peername() + " (leader)").strip() : peer.peername(),
+                peer.id().toString(),
+                alone ? "" : Integer.toString(peer.clusterPeers().size() - 1),
+                peer.version(),
+                ipfs == null || ipfs.id() == null ? "" : ipfs.id().toString(),
+                error));
     }
 
     private static boolean isLeader(PeerId peer, @Nullable PeerId leader) {
@@ -126,16 +131,7 @@ public final class TableRows {
 
     /** One row. */
     public static List<List<String>> peer(PeerInfo peer) {
-        IpfsId ipfs = peer.ipfs();
-        boolean alone = !peer.error().isEmpty();
-        String error = alone ? peer.error() : ipfs == null ? "" : ipfs.error();
-        return List.of(List.of(
-                peer.peername(),
-                peer.id().toString(),
-                alone ? "" : Integer.toString(peer.clusterPeers().size() - 1),
-                peer.version(),
-                ipfs == null || ipfs.id() == null ? "" : ipfs.id().toString(),
-                error));
+        return peer(peer, null);
     }
 
     /** In UTC to the second: as text it sorts like the times do. */

@@ -198,7 +198,7 @@ public final class TextRenderer {
                 ? ByteSize.format(metric.weight())
                 : metric.value();
         return metric.peer() + " | " + metric.name() + ": " + value + " | Expires in: "
-                + GoTime.relative(ofNanos(metric.expireUnixNanos()), now) + "\n";
+                + GoTime.relative(Instant.EPOCH.plusNanos(metric.expireUnixNanos()), now) + "\n";
     }
 
     /** An alert in one line: of a metric that expired, or of a problem, which has not and says what it is. */
@@ -209,7 +209,7 @@ public final class TextRenderer {
                     + GoTime.relative(alert.triggeredAt(), now) + "\n";
         }
         return metric.peer() + ": " + metric.name() + ". Expired at: "
-                + GoTime.relative(ofNanos(metric.expireUnixNanos()), now) + ". Triggered at: "
+                + GoTime.relative(Instant.EPOCH.plusNanos(metric.expireUnixNanos()), now) + ". Triggered at: "
                 + GoTime.relative(alert.triggeredAt(), now) + "\n";
     }
 
@@ -278,10 +278,5 @@ public final class TextRenderer {
         StringBuilder out = new StringBuilder();
         texts.forEach(text -> out.append(text).append('\n'));
         return out.toString();
-    }
-
-    static Instant ofNanos(long unixNanos) {
-        return Instant.ofEpochSecond(
-                Math.floorDiv(unixNanos, 1_000_000_000L), Math.floorMod(unixNanos, 1_000_000_000L));
     }
 }

@@ -14,23 +14,18 @@
 package org.pinion.client.catalogue;
 
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.command.Option;
 
 /** How answers are printed. */
 public enum Encoding {
     /** For people, as the reference prints it. */
-    TEXT("text"),
+    TEXT,
     /** For programs. */
-    JSON("json"),
+    JSON,
     /** Lists as tables. */
-    TABLE("table");
-
-    private final String text;
-
-    Encoding(String text) {
-        this.text = text;
-    }
+    TABLE;
 
     /** The option that chooses one. */
     public static Option option() {
@@ -41,7 +36,7 @@ public enum Encoding {
     /** The one of that name; null if there is none. */
     public static @Nullable Encoding of(String text) {
         for (Encoding encoding : values()) {
-            if (encoding.text.equals(text)) {
+            if (encoding.name().toLowerCase(Locale.ROOT).equals(text)) {
                 return encoding;
             }
         }

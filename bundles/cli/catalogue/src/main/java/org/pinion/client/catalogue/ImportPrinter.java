@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.client.catalogue.importing.ImportContext;
 import org.pinion.client.catalogue.importing.ImportListener;
 import org.pinion.client.catalogue.json.JsonRows;
+import org.pinion.json.PlainJson;
 import org.pinion.spi.config.internal.ByteSize;
 
 /** Connects an import to the run of its command: prints a line for each pin, the progress and the summary. */
@@ -67,13 +68,8 @@ final class ImportPrinter implements ImportContext, ImportListener {
     @Override
     public void result(Result result, String cid, String name, String detail) {
         counts.merge(result, 1L, Long::sum);
-        Map<String, Object> row = new LinkedHashMap<>();
-        row.put("result", word(result));
-        row.put("cid", cid);
-        row.put("name", name);
-        row.put("detail", detail);
         print(
-                row,
+                PlainJson.object("result", word(result), "cid", cid, "name", name, "detail", detail),
                 word(result) + " " + cid + (name.isEmpty() ? "" : " " + name)
                         + (detail.isEmpty() ? "" : ": " + detail));
     }
@@ -131,7 +127,7 @@ final class ImportPrinter implements ImportContext, ImportListener {
         return result.name().toLowerCase(Locale.ROOT);
     }
 
-    private void print(Map<String, Object> json, String text) {
+    private void print(Map<String, ?> json, String text) {
         clearProgress();
         call.print((call.encoding().isJson() ? JsonRows.json(json, false) : RowPrinter.line(text)) + "\n");
         call.output().flush();

@@ -112,22 +112,19 @@ final class NameCalls {
 
     /** Sends a request below the name's path, and returns its JSON response. */
     Object document(String method, String rest, byte[] body) {
-        try (JsonRows rows = open(method, rest, body)) {
-            if (!rows.next()) {
-                throw new IOException("it is empty");
-            }
-            return rows.row();
+        try {
+            return JsonRows.first(open(method, rest, body), MAX_ROW_BYTES)
+                    .orElseThrow(() -> new IOException("it is empty"));
         } catch (IOException e) {
             throw JsonRows.unusable(method + " " + path, e);
         }
     }
 
-    private JsonRows open(String method, String rest, byte[] body) {
+    private InputStream open(String method, String rest, byte[] body) {
         try {
-            InputStream response = body.length == 0
+            return body.length == 0
                     ? call.client().request(method, path + rest)
                     : call.client().request(method, path + rest, body);
-            return new JsonRows(response, false, MAX_ROW_BYTES, () -> {});
         } catch (ApiException e) {
             throw explained(e);
         }
@@ -151,7 +148,7 @@ final class NameCalls {
     private Object readUntilSwitched(String rest) {
         String shown = "";
         String target = rest + (rest.contains("?") ? "&" : "?") + "wait-timeout=" + encode(call.option("wait-timeout"));
-        try (JsonRows rows = open("POST", target, new byte[0])) {
+        try (JsonRows rows = new JsonRows(open("POST", target, new byte[0]), false, MAX_ROW_BYTES, () -> {})) {
             // The first report comes before any peer has had time to pin.
             for (boolean isFirst = true; call.unlessInterrupted(rows).next(); isFirst = false) {
                 Object row = rows.row();

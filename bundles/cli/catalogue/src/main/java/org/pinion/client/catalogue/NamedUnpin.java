@@ -43,7 +43,7 @@ final class NamedUnpin {
         Pin pin = call.client().allocation(cid);
         String message = release(call.client().versions(), content.pinName(), cid, versions)
                 .message();
-        if (isPinned(call, cid)) {
+        if (ApiException.emptyOn(NOT_FOUND, () -> call.client().allocation(cid)).isPresent()) {
             call.note(message + ", which stays pinned for its other owners");
             return Optional.empty();
         }
@@ -73,18 +73,6 @@ final class NamedUnpin {
                 throw e;
             }
             return calls.remove(named.get(0));
-        }
-    }
-
-    private static boolean isPinned(CommandRun call, Cid cid) {
-        try {
-            var unused = call.client().allocation(cid);
-            return true;
-        } catch (ApiException e) {
-            if (e.code() != NOT_FOUND) {
-                throw e;
-            }
-            return false;
         }
     }
 }

@@ -277,12 +277,6 @@ final class PinCommands {
         return call.given("name") ? types.withName(call.option("name")) : types;
     }
 
-    private static Cursor<Pin> search(CommandRun call) {
-        PinQuery query = query(call);
-        SearchText text = SearchText.of(call.option("search"));
-        return call.client().search(query, text);
-    }
-
     private static void listUnderReplicated(CommandRun call) {
         if (!call.argument(0).isEmpty()) {
             throw call.unusable(UNDER_REPLICATED, "it takes no CID; \"status CID\" shows the copies of one pin");
@@ -317,7 +311,8 @@ final class PinCommands {
         }
         Set<PinType> types = types(call);
         if (call.given("search")) {
-            listing(call).showAll(call, ObjectRows.after(search(call), call, types, Sized::item));
+            Cursor<Pin> found = call.client().search(query(call), SearchText.of(call.option("search")));
+            listing(call).showAll(call, ObjectRows.after(found, call, types, Sized::item));
         } else if (call.given("name")) {
             PinQuery query = query(call);
             // a peer of the reference gives all

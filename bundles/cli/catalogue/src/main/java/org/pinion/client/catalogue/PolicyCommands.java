@@ -201,17 +201,11 @@ final class PolicyCommands {
     }
 
     private static Object request(CommandRun call, String method, String rest, String body) {
-        try (JsonRows rows = new JsonRows(
-                body.isEmpty()
-                        ? call.client().request(method, PATH + rest)
-                        : call.client().request(method, PATH + rest, body.getBytes(StandardCharsets.UTF_8)),
-                false,
-                MAX_RESPONSE_BYTES,
-                () -> {})) {
-            if (!rows.next()) {
-                throw new IOException("it is empty");
-            }
-            return rows.row();
+        try {
+            InputStream response = body.isEmpty()
+                    ? call.client().request(method, PATH + rest)
+                    : call.client().request(method, PATH + rest, body.getBytes(StandardCharsets.UTF_8));
+            return JsonRows.first(response, MAX_RESPONSE_BYTES).orElseThrow(() -> new IOException("it is empty"));
         } catch (IOException e) {
             throw JsonRows.unusable(method + " " + PATH, e);
         } catch (ApiException e) {

@@ -233,10 +233,9 @@ final class Login {
 
     /** Empty for a peer of IPFS Cluster, which has no such route. */
     private static Optional<Object> whoAmI(ClusterClient client) {
-        try (JsonRows rows = new JsonRows(client.request("GET", "/whoami"), false, MAX_INPUT_BYTES, () -> {})) {
-            return rows.next() && !JsonRows.text(rows.row(), "role").isEmpty()
-                    ? Optional.of(rows.row())
-                    : Optional.empty();
+        try {
+            return JsonRows.first(client.request("GET", "/whoami"), MAX_INPUT_BYTES)
+                    .filter(caller -> !JsonRows.text(caller, "role").isEmpty());
         } catch (IOException e) {
             throw JsonRows.unusable("GET /whoami", e);
         } catch (ApiException e) {

@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -114,13 +115,9 @@ public final class TrainingRun {
                     List.of("users", "ls"),
                     List.of(LineCompleter.NAME, "pin", "ls", "--"),
                     List.of("--help"))) {
-                String[] all = new String[words.size() + 2];
-                all[0] = "--host";
-                all[1] = host;
-                for (int i = 0; i < words.size(); i++) {
-                    all[i + 2] = words.get(i);
-                }
-                new Ctl(out, err, Map.of(), clock, terminal, Main.distribution()).run(all);
+                List<String> all = new ArrayList<>(List.of("--host", host));
+                all.addAll(words);
+                new Ctl(out, err, Map.of(), clock, terminal, Main.distribution()).run(all.toArray(new String[0]));
             }
             // Every command of a user who has signed in reads the contexts.
             Ctl signedIn = new Ctl(out, err, Map.of(ContextFile.VARIABLE, contexts.toString()), clock, terminal, null);

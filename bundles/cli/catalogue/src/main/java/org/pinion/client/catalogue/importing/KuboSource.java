@@ -120,13 +120,9 @@ public final class KuboSource extends ImportSource {
         try {
             String named = JsonRows.text(JsonRows.field(document("diag/sys"), "environment"), "IPFS_PATH");
             Path folder = named.isEmpty() ? Path.of(System.getProperty("user.home"), ".ipfs") : Path.of(named);
-            try (JsonRows config =
-                    new JsonRows(Files.newInputStream(folder.resolve("config")), false, MAX_JSON_BYTES, () -> {})) {
-                boolean isSame = config.next()
-                        && JsonRows.text(JsonRows.field(config.row(), "Identity"), "PeerID")
-                                .equals(peerId);
-                return isSame ? Optional.of(folder) : Optional.empty();
-            }
+            return JsonRows.first(Files.newInputStream(folder.resolve("config")), MAX_JSON_BYTES)
+                    .filter(config -> JsonRows.text(config, "Identity.PeerID").equals(peerId))
+                    .map(config -> folder);
         } catch (IOException | InvalidPathException elsewhere) {
             return Optional.empty();
         }

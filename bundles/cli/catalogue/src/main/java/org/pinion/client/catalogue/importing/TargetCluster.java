@@ -79,14 +79,8 @@ final class TargetCluster {
     /** The pin of a CID; null if the pin set has none. */
     @Nullable
     Pin find(Cid cid) {
-        try {
-            return retrying(() -> client.allocation(cid));
-        } catch (ApiException e) {
-            if (e.code() != 404) {
-                throw e;
-            }
-            return null;
-        }
+        return ApiException.emptyOn(404, () -> retrying(() -> client.allocation(cid)))
+                .orElse(null);
     }
 
     /** {@code wanted} are the options of the import, which may accept one copy. */
@@ -104,17 +98,10 @@ final class TargetCluster {
 
     /** The statuses do not tell members from followers. A peer of IPFS Cluster has no other verdict. */
     private Optional<Arrival> unlessStored(Cid cid) {
-        try {
-            return Optional.of(retrying(() -> client.storage().status(cid)))
-                    .filter(report -> !report.stored())
-                    .map(report -> new Arrival(
-                            report.failed() ? Arrival.State.FAILED : Arrival.State.QUEUED, Set.of(), report.message()));
-        } catch (ApiException e) {
-            if (e.code() != 501) {
-                throw e;
-            }
-            return Optional.empty();
-        }
+        return ApiException.emptyOn(501, () -> retrying(() -> client.storage().status(cid)))
+                .filter(report -> !report.stored())
+                .map(report -> new Arrival(
+                        report.failed() ? Arrival.State.FAILED : Arrival.State.QUEUED, Set.of(), report.message()));
     }
 
     /** Retries a pin now, if the caller's role may ask for that. */

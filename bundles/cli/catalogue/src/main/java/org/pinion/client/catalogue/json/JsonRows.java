@@ -23,6 +23,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.client.ApiException;
@@ -57,6 +58,13 @@ public final class JsonRows implements Closeable {
             }
         };
         this.body = new JsonSequence(announced, maxRowBytes);
+    }
+
+    /** The first value of a body, which is then closed; nothing if the body is empty. */
+    public static Optional<Object> first(InputStream body, int maxBytes) throws IOException {
+        try (JsonRows rows = new JsonRows(body, false, maxBytes, () -> {})) {
+            return rows.next() ? Optional.of(rows.row()) : Optional.empty();
+        }
     }
 
     /** Moves to the next row; false at the end of the response. */
