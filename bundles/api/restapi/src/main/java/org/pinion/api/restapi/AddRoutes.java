@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.pinion.api.common.pins.ContentAdds;
 import org.pinion.ipld.multiformats.Cid;
@@ -251,25 +252,6 @@ final class AddRoutes {
         }
     }
 
-    /**
-     * What the adder gets. It looks into the content when it has checked all parameters: what it refuses before that is
-     * the client's mistake.
-     */
-    private static final class Checked implements AddSource {
-        private final AddSource source;
-        private boolean begun;
-
-        Checked(AddSource source) {
-            this.source = source;
-        }
-
-        @Override
-        public @Nullable Entry next() throws IOException {
-            begun = true;
-            return source.next();
-        }
-    }
-
     /** The status waits for the first line: most clients see no trailer, and would take a failure for a success. */
     private CompletionStage<Void> stream(Exchange exchange, PartSource source, AddRequest call, AddLines lines)
             throws IOException {
@@ -329,13 +311,19 @@ final class AddRoutes {
             all.raw(all.size() == 0 ? '[' : ',');
             call.write(all, added);
         };
-        Checked checked = new Checked(source);
+        // The adder looks into the content when it has checked all parameters: what it refuses before that is the
+        // client's mistake.
+        AtomicBoolean begun = new AtomicBoolean();
+        AddSource checked = () -> {
+            begun.set(true);
+            return source.next();
+        };
         Cid root;
         try {
             root = call.run(checked, output);
         } catch (ClusterException e) {
             // what only shows while content is added is 500 here, as clients of the reference know it
-            throw checked.begun && e.code() == ErrorCode.BAD_REQUEST
+            throw begun.get() && e.code() == ErrorCode.BAD_REQUEST
                     ? new ClusterException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()), e)
                     : e;
         }

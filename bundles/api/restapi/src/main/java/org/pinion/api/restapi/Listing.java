@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
@@ -110,7 +110,7 @@ record Listing(
             }
         }
         if (!all && types.isEmpty()) {
-            throw bad("invalid " + parameter + " value: \"" + list
+            throw PinParameters.bad("invalid " + parameter + " value: \"" + list
                     + "\"; known are all, pin, meta-pin, clusterdag-pin, shard-pin");
         }
         return all ? Set.of() : types;
@@ -121,7 +121,7 @@ record Listing(
         try {
             return text.isEmpty() ? null : Times.parse(text);
         } catch (IllegalArgumentException e) {
-            throw bad("parameter " + name + " invalid: " + e.getMessage());
+            throw PinParameters.bad("parameter " + name + " invalid: " + e.getMessage());
         }
     }
 
@@ -136,13 +136,9 @@ record Listing(
             limit = 0;
         }
         if (limit < 1 || limit > MAX_LIMIT) {
-            throw bad("parameter limit invalid: \"" + text + "\" is not a number from 1 to " + MAX_LIMIT);
+            throw PinParameters.bad("parameter limit invalid: \"" + text + "\" is not a number from 1 to " + MAX_LIMIT);
         }
         return limit;
-    }
-
-    private static ClusterException bad(String message) {
-        return new ClusterException(ErrorCode.BAD_REQUEST, message);
     }
 
     /** Whether there are conditions, a search or an order. */
@@ -162,21 +158,6 @@ record Listing(
 
     /** At most {@link #limit} of those values. */
     <T> Cursor<T> limited(Cursor<T> values) {
-        if (limit == Integer.MAX_VALUE) {
-            return values;
-        }
-        return new Cursor<>() {
-            private int left = limit;
-
-            @Override
-            public @Nullable T next() {
-                return left-- > 0 ? values.next() : null;
-            }
-
-            @Override
-            public void close() {
-                values.close();
-            }
-        };
+        return limit == Integer.MAX_VALUE ? values : Cursors.limit(values, limit);
     }
 }

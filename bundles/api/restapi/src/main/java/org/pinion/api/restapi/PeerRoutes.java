@@ -130,9 +130,9 @@ final class PeerRoutes {
 
     private CompletionStage<Void> remove(Exchange exchange) {
         PeerId peer = member(exchange.request().variable("peer"));
-        boolean force = flag(exchange, "force");
-        boolean keepSecrets = flag(exchange, "keep-secrets");
-        if (flag(exchange, "progress")) {
+        boolean force = StateRoutes.flag(exchange.request(), "force");
+        boolean keepSecrets = StateRoutes.flag(exchange.request(), "keep-secrets");
+        if (StateRoutes.flag(exchange.request(), "progress")) {
             return Replies.lines(executors, exchange, removals.get().start(peer, force, keepSecrets), JsonBuffer::json);
         }
         if (!force && !keepSecrets) {
@@ -141,10 +141,6 @@ final class PeerRoutes {
         // reading the cursor does the work
         removals.get().start(peer, force, keepSecrets).forEach(progress -> {});
         return Replies.empty(exchange);
-    }
-
-    private static boolean flag(Exchange exchange, String name) {
-        return StateRoutes.flag(exchange.request(), name);
     }
 
     private PeerId member(String idOrName) {

@@ -18,8 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.json.PinForm;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.records.ExportedRecord;
@@ -149,21 +150,14 @@ final class StateRoutes {
     }
 
     private static Cursor<Object> pinsThenRecords(StateSnapshot snapshot) {
-        return new Cursor<>() {
-            private boolean hasPins = true;
-
-            @Override
-            public @Nullable Object next() {
-                Pin pin = hasPins ? snapshot.pins().next() : null;
-                hasPins = pin != null;
-                return hasPins ? pin : snapshot.records().next();
-            }
-
-            @Override
-            public void close() {
-                snapshot.close();
-            }
-        };
+        AtomicBoolean hasPins = new AtomicBoolean(true);
+        return Cursors.generate(
+                () -> {
+                    Pin pin = hasPins.get() ? snapshot.pins().next() : null;
+                    hasPins.set(pin != null);
+                    return pin != null ? pin : snapshot.records().next();
+                },
+                snapshot::close);
     }
 
     private CompletionStage<Void> importPins(Exchange exchange) throws IOException {

@@ -126,20 +126,11 @@ final class VersionedAdd implements ContentAdds.SwitchListener {
             }
             return entry;
         };
-        return run(
-                adds,
-                files,
-                params,
-                new VersionedAdder.Options(
-                        given.keep(), given.allowsEmpty(), given.waitTimeout(), given.merge(), isIncomplete::get));
-    }
-
-    private CompletionStage<Void> run(
-            ContentAdds adds, AddSource source, AddParams params, VersionedAdder.Options options) throws IOException {
+        var options = new VersionedAdder.Options(
+                given.keep(), given.allowsEmpty(), given.waitTimeout(), given.merge(), isIncomplete::get);
         PublishProgress result;
         try {
-            result =
-                    adds.replace(new ContentAdds.Upload(exchange.caller(), source, params, this::added), options, this);
+            result = adds.replace(new ContentAdds.Upload(exchange.caller(), files, params, this::added), options, this);
         } catch (ClusterException e) {
             // The trailer of a stream has no status.
             if (exchange.isCommitted()) {

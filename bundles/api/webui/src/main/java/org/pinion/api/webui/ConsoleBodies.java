@@ -22,6 +22,7 @@ import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.http.Exchange;
+import org.pinion.spi.http.internal.PinParameters;
 
 /** Small JSON documents in requests and answers. */
 final class ConsoleBodies {
@@ -48,7 +49,7 @@ final class ConsoleBodies {
     static Map<String, String> texts(Exchange exchange) throws IOException {
         String type = exchange.request().header("content-type").orElse("");
         if (!type.equals(TYPE) && !type.startsWith(TYPE + ";")) {
-            throw bad("content type \"" + type + "\" is not " + TYPE);
+            throw PinParameters.bad("content type \"" + type + "\" is not " + TYPE);
         }
         byte[] body;
         try (InputStream in = exchange.body()) {
@@ -60,7 +61,7 @@ final class ConsoleBodies {
         try {
             return PlainJson.strings(PlainJson.readObject(body));
         } catch (IllegalArgumentException e) {
-            throw bad("the body is invalid: " + e.getMessage());
+            throw PinParameters.bad("the body is invalid: " + e.getMessage());
         }
     }
 
@@ -68,12 +69,8 @@ final class ConsoleBodies {
     static String text(Map<String, String> texts, String name) {
         String value = texts.get(name);
         if (value == null) {
-            throw bad("field " + name + " is missing");
+            throw PinParameters.bad("field " + name + " is missing");
         }
         return value;
-    }
-
-    private static ClusterException bad(String message) {
-        return new ClusterException(ErrorCode.BAD_REQUEST, message);
     }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.json.PlainJson;
 import org.pinion.spi.Pin;
@@ -49,17 +50,15 @@ final class OverviewRoutes {
     private final Part<FreeSpace> space;
     private final Part<ClusterConfig> config;
     private final Part<HttpApi> gateway;
-    private final Listeners listeners;
+    private final Supplier<List<HttpListening>> listeners;
     private final Function<Caller, ConsoleSettings.Rules> rules;
     private final History history;
 
-    /** Where the peer's APIs listen. */
-    @FunctionalInterface
-    interface Listeners {
-        List<HttpListening> all();
-    }
-
-    OverviewRoutes(Parts parts, Listeners listeners, Function<Caller, ConsoleSettings.Rules> rules, History history) {
+    OverviewRoutes(
+            Parts parts,
+            Supplier<List<HttpListening>> listeners,
+            Function<Caller, ConsoleSettings.Rules> rules,
+            History history) {
         this.state = parts.of(PinState.class);
         this.tracker = parts.of(PinTracker.class);
         this.space = parts.of(FreeSpace.class);
@@ -94,7 +93,7 @@ final class OverviewRoutes {
         fields.put("gateway_needs_token", gatewayNeedsToken());
         fields.put(
                 "gateways",
-                listeners.all().stream()
+                listeners.get().stream()
                         .filter(listening -> listening.api().equals(GATEWAY))
                         .flatMap(listening -> listening.addresses().stream())
                         .toList());

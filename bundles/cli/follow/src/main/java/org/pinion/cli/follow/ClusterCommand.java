@@ -49,7 +49,7 @@ final class ClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        return new Info(this).print();
+        return InfoCommand.print(this);
     }
 
     /** Says how to begin, if there is nothing yet. */

@@ -112,8 +112,7 @@ final class InitCommand implements Callable<Integer> {
         String source = local.isEmbedded()
                 ? Source.ofEmbedded(url, gateway, surroundings)
                 : Source.address(url, gateway, surroundings);
-        List<String> notes = Providers.one(FollowerFiles.class, files -> true, "")
-                .initFollower(folder, source, local.share(), options);
+        List<String> notes = Providers.one(FollowerFiles.class).initFollower(folder, source, local.share(), options);
         PrintStream out = surroundings.out();
         out.println("Identity written to " + folder.resolve("identity.json") + ".");
         out.println("Configuration written to " + folder.resolve("service.json") + ".");

@@ -14,14 +14,10 @@
 package org.pinion.cli.follow;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.pinion.cli.launcher.CommandFailed;
 import org.pinion.cli.launcher.FolderLock;
+import org.pinion.cli.launcher.Folders;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.StoppedPeer;
 import org.pinion.client.ExternalApi;
@@ -51,7 +47,7 @@ final class LeaveCommand implements Callable<Integer> {
         String unpinned = cluster.wasUsed() ? takeFromNode(cluster) : "";
         try (FolderLock lock = FolderLock.take(cluster.folder(), FollowCommand.NAME)) {
             lock.writePid(); // nobody begins to follow while it goes
-            delete(cluster.folder());
+            Folders.delete(cluster.folder());
         }
         parent.surroundings
                 .out()
@@ -97,15 +93,5 @@ final class LeaveCommand implements Callable<Integer> {
         long kept = pins.countEarlier();
         return unpinned + " pins were taken from the IPFS node."
                 + (kept == 0 ? "" : " Kept " + kept + " that the node had pinned before.");
-    }
-
-    private static void delete(Path folder) throws IOException {
-        List<Path> all;
-        try (Stream<Path> files = Files.walk(folder)) {
-            all = files.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path file : all) {
-            Files.delete(file);
-        }
     }
 }

@@ -108,7 +108,7 @@ final class RunCommand implements Callable<Integer> {
     private void reservePorts(Path folder) throws IOException {
         try (FolderLock lock = FolderLock.take(folder, FollowCommand.NAME)) {
             lock.writePid();
-            Providers.one(FollowerFiles.class, files -> true, "")
+            Providers.one(FollowerFiles.class)
                     .reservePorts(folder, parent.surroundings.environment())
                     .forEach(parent.surroundings.err()::println);
         }

@@ -18,9 +18,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.StoppedPeer;
 import org.pinion.json.PlainJson;
 import org.pinion.spi.privacy.Privacy;
+import org.pinion.spi.state.internal.OfflineState;
 
 /** The pins that a peer knows of which does not run. Takes them as lines of JSON; for any number of pins. */
 final class StoredPins extends OutputStream {
@@ -44,15 +46,15 @@ final class StoredPins extends OutputStream {
      * @param doing what for, for messages
      */
     static void forEach(ClusterCommand command, String doing, Each each) throws IOException {
-        StoppedPeer.withStore(
+        StoppedPeer.open(
                 command.surroundings,
                 FollowCommand.NAME,
                 command.cluster.folder(),
                 FollowedCluster.STORED,
                 doing,
-                (state, store) -> {
+                (files, store) -> {
                     try (OutputStream rows = new StoredPins(each)) {
-                        state.exportTo(store, rows, Privacy.PUBLIC);
+                        Providers.one(OfflineState.class).exportTo(store, rows, Privacy.PUBLIC);
                     }
                 });
     }

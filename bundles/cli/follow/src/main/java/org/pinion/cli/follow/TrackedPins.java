@@ -14,6 +14,7 @@
 package org.pinion.cli.follow;
 
 import java.util.Arrays;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
@@ -44,17 +45,11 @@ final class TrackedPins {
 
     /** Counts the pins that the node already had when the cluster asked for them. */
     long countEarlier() {
-        long count = 0;
-        try (Cursor<Datastore.Row> rows = scan(ROW)) {
-            for (Datastore.Row row = rows.next(); row != null; row = rows.next()) {
-                byte[] made = row.key().clone();
-                made[0] = madePrefix;
-                if (row.value()[1] == PINNED && !store.contains(Space.TRACKER, made)) {
-                    count++;
-                }
-            }
-        }
-        return count;
+        return Cursors.count(scan(ROW).filter(row -> {
+            byte[] made = row.key().clone();
+            made[0] = madePrefix;
+            return row.value()[1] == PINNED && !store.contains(Space.TRACKER, made);
+        }));
     }
 
     private Cursor<Datastore.Row> scan(byte prefix) {

@@ -75,14 +75,18 @@ public final class Daemon {
         launching.put(LAUNCHING, "true");
         Reading reading = files.read(folder, surroundings.environment(), launching);
         reading.notes().stream().filter(note -> note.startsWith("NOTICE")).forEach(surroundings.err()::println);
-        if (!reading.faults().isEmpty()) {
-            throw new CommandFailed(
-                    "loading configurations: " + String.join("\nerror loading configurations: ", reading.faults()));
-        }
+        requireNoFaults(reading);
         List<String> obstacles = files.obstacles(reading.listeners(), List.of());
         if (!obstacles.isEmpty()) {
             throw new CommandFailed(String.join("\nerror ", obstacles));
         }
         return reading;
+    }
+
+    static void requireNoFaults(Reading reading) {
+        if (!reading.faults().isEmpty()) {
+            throw new CommandFailed(
+                    "loading configurations: " + String.join("\nerror loading configurations: ", reading.faults()));
+        }
     }
 }

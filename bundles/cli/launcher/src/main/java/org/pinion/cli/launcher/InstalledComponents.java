@@ -65,12 +65,7 @@ public final class InstalledComponents {
     }
 
     private static List<Path> files(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(Files::isRegularFile).toList();
-        }
+        return Files.isDirectory(folder) ? Folders.files(folder) : List.of();
     }
 
     private void read(Path file) throws IOException {

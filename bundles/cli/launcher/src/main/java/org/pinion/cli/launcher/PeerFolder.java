@@ -83,15 +83,6 @@ final class PeerFolder {
     /**
      * Makes the folders, or brings them up to the distribution.
      *
-     * @throws IOException if something cannot be written; the message names the file
-     */
-    static PeerFolder prepare(Path home, Path dir) throws IOException {
-        return prepare(home, dir, null, cache -> true);
-    }
-
-    /**
-     * Makes the folders, or brings them up to the distribution.
-     *
      * @param template the data folder of a peer that started from this distribution, or whatever else is there: it is
      *     used only if it fits
      * @param hasFeatures whether a cache has the features that the peer is to run
@@ -148,14 +139,14 @@ final class PeerFolder {
             }
         }
         Files.deleteIfExists(base.resolve(BOOTED));
-        BundleCache.delete(cache);
+        Folders.delete(cache);
         if (template != null
                 && bootsWhatIsShipped()
                 && hasFeatures.test(template.resolve("cache"))
                 && !copyCache(template)) {
             // Karaf installs the bundles itself, which takes longer
             Files.deleteIfExists(base.resolve(BOOTED));
-            BundleCache.delete(cache);
+            Folders.delete(cache);
         }
     }
 
@@ -255,7 +246,7 @@ final class PeerFolder {
     private Map<String, String> copyUnchanged(Properties old) throws IOException {
         Map<String, String> shipped = new TreeMap<>();
         Path source = home.resolve("etc");
-        for (Path file : files(source)) {
+        for (Path file : Folders.files(source)) {
             String name = source.relativize(file).toString();
             shipped.put(name, digest(file));
             Path target = base.resolve("etc").resolve(name);
@@ -289,12 +280,6 @@ final class PeerFolder {
         shipped.forEach((name, digest) -> lines.add(name + "=" + digest));
         DurableFiles.replace(
                 record, out -> out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8)));
-    }
-
-    private static List<Path> files(Path root) throws IOException {
-        try (Stream<Path> walk = Files.walk(root)) {
-            return walk.filter(Files::isRegularFile).sorted().toList();
-        }
     }
 
     private static String digest(Path file) throws IOException {

@@ -23,7 +23,12 @@ public final class Providers {
 
     /** Reads and writes the files of a peer's folder. */
     public static ConfigFiles configFiles() {
-        return one(ConfigFiles.class, provider -> true, "");
+        return one(ConfigFiles.class);
+    }
+
+    /** The first provider of a type; see {@link #one(Class, Predicate, String)}. */
+    public static <T> T one(Class<T> type) {
+        return one(type, provider -> true, "");
     }
 
     /**

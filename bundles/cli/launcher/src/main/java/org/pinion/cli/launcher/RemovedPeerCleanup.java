@@ -56,7 +56,7 @@ final class RemovedPeerCleanup {
         }
         if (new StoreMarker(folder, section).isRemembered()) {
             try (OpenDatastore store = StoreMarker.open(section, err)) {
-                Providers.one(OfflineState.class, one -> true, "").clean(store);
+                Providers.one(OfflineState.class).clean(store);
                 // These rows would let the peer count as joined, name the former members, and have the secrets of
                 // webhooks.
                 store.write(

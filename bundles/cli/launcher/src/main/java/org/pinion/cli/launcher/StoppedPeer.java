@@ -21,18 +21,10 @@ import org.pinion.spi.config.internal.ConfigFiles.Reading;
 import org.pinion.spi.config.internal.ConfigFiles.Store;
 import org.pinion.spi.datastore.DatastoreFactory;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
-import org.pinion.spi.state.internal.OfflineState;
 
 /** The pin set of a peer that does not run. */
 public final class StoppedPeer {
     private StoppedPeer() {}
-
-    /** Something to do with the open store. */
-    @FunctionalInterface
-    public interface Work {
-        /** Does it; the store is closed afterwards. */
-        void run(OfflineState state, OpenDatastore store) throws IOException;
-    }
 
     /** Something to do with what the files say and the open store. */
     @FunctionalInterface
@@ -49,19 +41,6 @@ public final class StoppedPeer {
      * @param doing what is done, for messages
      * @throws CommandFailed if another process works on the folder, the configuration has faults, or the work fails
      */
-    public static void withStore(
-            Surroundings surroundings, String program, Path folder, Map<String, String> flags, String doing, Work work)
-            throws IOException {
-        open(
-                surroundings,
-                program,
-                folder,
-                flags,
-                doing,
-                (files, store) -> work.run(Providers.one(OfflineState.class, one -> true, ""), store));
-    }
-
-    /** As {@link #withStore}, for work that needs to know the files. */
     public static void open(
             Surroundings surroundings,
             String program,
@@ -85,7 +64,7 @@ public final class StoppedPeer {
         void run(Reading files, DatastoreFactory factory, Store section) throws IOException;
     }
 
-    /** As {@link #withStore}, for work on a store that may not open. */
+    /** As {@link #open}, for work on a store that may not open. */
     public static void withFactory(
             Surroundings surroundings,
             String program,
@@ -99,10 +78,7 @@ public final class StoppedPeer {
             reading.notes().stream()
                     .filter(note -> note.startsWith("NOTICE: consensus."))
                     .forEach(surroundings.err()::println);
-            if (!reading.faults().isEmpty()) {
-                throw new CommandFailed(
-                        "loading configurations: " + String.join("\nerror loading configurations: ", reading.faults()));
-            }
+            Daemon.requireNoFaults(reading);
             Store section =
                     reading.store().orElseThrow(() -> new CommandFailed("creating datastore: unknown datastore"));
             new StoreMarker(folder, section).prepare(flags, surroundings.err());

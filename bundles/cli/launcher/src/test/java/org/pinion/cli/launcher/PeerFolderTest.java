@@ -44,7 +44,7 @@ class PeerFolderTest {
 
     @Test
     void firstStartCopiesWhatIsShipped() throws IOException {
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
 
         assertThat(etc("config.properties")).hasContent("a=1");
         assertThat(dir.resolve("deploy")).isDirectory();
@@ -53,11 +53,11 @@ class PeerFolderTest {
 
     @Test
     void sameDistributionTouchesNothing() throws IOException {
-        PeerFolder.prepare(home, dir).recordCache(Set.of());
+        PeerFolder.prepare(home, dir, null, any -> true).recordCache(Set.of());
         Files.delete(etc("logging.cfg"));
         Files.createDirectories(dir.resolve("pinion/karaf/data/cache/bundle1"));
 
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
 
         assertThat(etc("logging.cfg")).doesNotExist();
         assertThat(dir.resolve("pinion/karaf/data/cache/bundle1")).exists();
@@ -65,24 +65,24 @@ class PeerFolderTest {
 
     @Test
     void upgradeRefreshesWhatNobodyChanged() throws IOException {
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
         ship("lib/programs/stamp", "two\n");
         ship("etc/config.properties", "a=2\n");
 
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
 
         assertThat(etc("config.properties")).hasContent("a=2");
     }
 
     @Test
     void upgradeKeepsWhatTheUserChangedOrAdded() throws IOException {
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
         Files.writeString(etc("logging.cfg"), "level=9\n");
         Files.writeString(etc("mine.cfg"), "x=1\n");
         ship("lib/programs/stamp", "two\n");
         ship("etc/logging.cfg", "level=2\n");
 
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
 
         assertThat(etc("logging.cfg")).hasContent("level=9");
         assertThat(etc("mine.cfg")).hasContent("x=1");
@@ -90,47 +90,47 @@ class PeerFolderTest {
 
     @Test
     void cacheOfAStartThatNeverEndedIsDropped() throws IOException {
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
         Files.createDirectories(dir.resolve("pinion/karaf/data/cache/bundle1"));
 
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
 
         assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
     }
 
     @Test
     void cacheOfAnotherJavaReleaseIsDropped() throws IOException {
-        PeerFolder.prepare(home, dir).recordCache(Set.of());
+        PeerFolder.prepare(home, dir, null, any -> true).recordCache(Set.of());
         Files.createDirectories(dir.resolve("pinion/karaf/data/cache/bundle1"));
         Path booted = dir.resolve("pinion/karaf/data/booted");
         Files.writeString(
                 booted,
                 Files.readString(booted).replace(" java " + Runtime.version().feature(), " java 11"));
 
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
 
         assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
     }
 
     @Test
     void cacheOfADistributionThatMovedIsDropped() throws IOException {
-        PeerFolder.prepare(home, dir).recordCache(Set.of());
+        PeerFolder.prepare(home, dir, null, any -> true).recordCache(Set.of());
         Files.createDirectories(dir.resolve("pinion/karaf/data/cache/bundle1"));
         Path moved = Files.move(home, temp.resolve("moved"));
 
-        PeerFolder.prepare(moved, dir);
+        PeerFolder.prepare(moved, dir, null, any -> true);
 
         assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
     }
 
     @Test
     void upgradeRemovesWhatIsNoLongerShippedAndTheOldBundles() throws IOException {
-        PeerFolder.prepare(home, dir).recordCache(Set.of());
+        PeerFolder.prepare(home, dir, null, any -> true).recordCache(Set.of());
         Files.createDirectories(dir.resolve("pinion/karaf/data/cache/bundle1"));
         Files.delete(home.resolve("etc/logging.cfg"));
         ship("lib/programs/stamp", "two\n");
 
-        PeerFolder.prepare(home, dir);
+        PeerFolder.prepare(home, dir, null, any -> true);
 
         assertThat(etc("logging.cfg")).doesNotExist();
         assertThat(dir.resolve("pinion/karaf/data/cache")).doesNotExist();
@@ -229,7 +229,8 @@ class PeerFolderTest {
         folder.recordCache(Set.of());
         Files.writeString(wiring, "");
 
-        assertThat(PeerFolder.prepare(home, dir).cacheDamage()).isEmpty();
+        assertThat(PeerFolder.prepare(home, dir, null, any -> true).cacheDamage())
+                .isEmpty();
         assertThat(wiring).doesNotExist();
     }
 
@@ -237,10 +238,13 @@ class PeerFolderTest {
     @ValueSource(booleans = {true, false})
     void aBundleThatDisappearsWhileThePeerRunsIsDamageUnlessItWasUninstalled(boolean uninstalled) throws IOException {
         PeerFolder folder = PeerFolder.prepare(home, dir, train(), any -> true);
-        BundleCache.delete(cached("bundle1"));
+        Folders.delete(cached("bundle1"));
         folder.recordCache(uninstalled ? Set.of(1L) : Set.of());
 
-        assertThat(PeerFolder.prepare(home, dir).cacheDamage().isEmpty()).isEqualTo(uninstalled);
+        assertThat(PeerFolder.prepare(home, dir, null, any -> true)
+                        .cacheDamage()
+                        .isEmpty())
+                .isEqualTo(uninstalled);
     }
 
     private Path cached(String name) {
@@ -249,7 +253,7 @@ class PeerFolderTest {
 
     /** The data folder of a peer that has started once. */
     private Path train() throws IOException {
-        PeerFolder training = PeerFolder.prepare(home, temp.resolve("training"));
+        PeerFolder training = PeerFolder.prepare(home, temp.resolve("training"), null, any -> true);
         Path data = temp.resolve("training/pinion/karaf/data");
         Path bundle = Files.createDirectories(data.resolve("cache/bundle1"));
         Files.writeString(bundle.resolve("bundle.jar"), "jar");

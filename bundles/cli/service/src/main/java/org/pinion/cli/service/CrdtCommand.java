@@ -64,7 +64,7 @@ final class CrdtCommand {
                     throw new CommandFailed(
                             ": crdt subcommands can only be run on peers initialized with crdt consensus");
                 }
-                run(Providers.one(OfflineDag.class, one -> true, ""), store);
+                run(Providers.one(OfflineDag.class), store);
             });
             return 0;
         }

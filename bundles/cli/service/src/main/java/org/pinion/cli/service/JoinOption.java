@@ -80,8 +80,8 @@ final class JoinOption {
                 List.of(),
                 flags.force(),
                 flags.environment());
-        ConfigFiles files = Providers.one(ConfigFiles.class, provider -> true, "");
-        InvitationRedeemer redeemer = Providers.one(InvitationRedeemer.class, provider -> true, "");
+        ConfigFiles files = Providers.configFiles();
+        InvitationRedeemer redeemer = Providers.one(InvitationRedeemer.class);
         // Taking the lock would create the folder, and a failure must leave none behind.
         FolderLock lock = Files.isDirectory(folder) ? FolderLock.take(folder, ServiceCommand.NAME) : null;
         try (lock) {

@@ -54,13 +54,13 @@ final class OfflineBackup {
                 return Optional.empty();
             }
 
-            RecordText recordText = Providers.one(RecordText.class, one -> true, "");
+            RecordText recordText = Providers.one(RecordText.class);
             Path folder = peerFolder.resolve(value(settings, "cluster.backup.folder"));
             BackupSeries series = new BackupSeries(
                     new FreeSpace(folder),
                     BackupSeries.Kind.REPLACED,
                     Integer.parseInt(value(settings, "cluster.backup.keep")),
-                    Providers.one(PinText.class, one -> true, ""),
+                    Providers.one(PinText.class),
                     () -> recordText);
             try (Cursor<SavedRecord> records = RecordRows.saved(store)) {
                 return series.save(out -> state.exportTo(store, out, privacy), records) == BackupSeries.Outcome.EMPTY

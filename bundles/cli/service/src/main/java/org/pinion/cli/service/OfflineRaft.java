@@ -51,7 +51,7 @@ final class OfflineRaft {
             if (Files.exists(backups.restoredPins())) {
                 backups.saveFolder(); // left in place, this backup would replace the pin set at the next start
             }
-            return backups.savePins(store, Providers.one(PinCodec.class, one -> true, ""));
+            return backups.savePins(store, Providers.one(PinCodec.class));
         } catch (IOException e) {
             throw new CommandFailed("saving the old pin set: " + e + "; the pin set is unchanged", e);
         }

@@ -50,7 +50,7 @@ final class RecordsFile implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Path file;
-    private final RecordText text = Providers.one(RecordText.class, one -> true, "");
+    private final RecordText text = Providers.one(RecordText.class);
 
     /** Stays open between the readings, because the backup that precedes an import may move or delete the file. */
     private @Nullable FileChannel opened;
@@ -108,7 +108,7 @@ final class RecordsFile implements AutoCloseable {
     SecretRecovery.Plan recover(Path peerFolder, String secretFile, Map<String, String> environment)
             throws IOException {
         try (InputStream in = fromStart()) {
-            return Providers.one(SecretRecovery.Offline.class, one -> true, "")
+            return Providers.one(SecretRecovery.Offline.class)
                     .of(peerFolder)
                     .plan(text.read(in), RecoverySecrets.read(secretFile, environment));
         } catch (IllegalArgumentException | ClusterException e) {

@@ -66,13 +66,13 @@ final class SalvageCommand implements Callable<Integer> {
                 });
         if (hasChanged.get()) {
             // A record that was lost here must be fetched again, and must not pass for a deleted one.
-            StoppedPeer.withStore(
+            StoppedPeer.open(
                     program.surroundings,
                     ServiceCommand.NAME,
                     program.folder(),
                     newStore.flags(program.surroundings),
                     "salvaging",
-                    (state, store) -> RecordRows.logPosition(store)
+                    (files, store) -> RecordRows.logPosition(store)
                             .ifPresent(position -> RecordRows.setImportPosition(store, position)));
         }
         return Main.run(program.surroundings, "--config", program.folder().toString(), "state", "verify", "--blocks");

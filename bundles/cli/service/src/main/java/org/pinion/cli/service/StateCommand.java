@@ -31,6 +31,7 @@ import org.pinion.cli.launcher.NewStoreFlag;
 import org.pinion.cli.launcher.Prompt;
 import org.pinion.cli.launcher.Providers;
 import org.pinion.cli.launcher.StoppedPeer;
+import org.pinion.common.Cursors;
 import org.pinion.common.InputFiles;
 import org.pinion.common.RecoverySecrets;
 import org.pinion.consensus.common.RecordPolicies;
@@ -40,11 +41,9 @@ import org.pinion.json.model.records.ImportedRecords;
 import org.pinion.spi.config.internal.ConfigFiles.Setting;
 import org.pinion.spi.consensus.internal.JoinState;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.internal.CorruptDataException;
-import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.state.internal.OfflineState;
 import org.pinion.spi.state.internal.PinFile;
@@ -89,7 +88,7 @@ final class StateCommand {
         Map<String, String> flags = new HashMap<>(consensus);
         flags.putAll(newStore.flags(program.surroundings));
         StoppedPeer.open(program.surroundings, ServiceCommand.NAME, program.folder(), flags, doing, (files, store) -> {
-            OfflineState state = Providers.one(OfflineState.class, one -> true, "");
+            OfflineState state = Providers.one(OfflineState.class);
             List<Setting> settings =
                     Providers.configFiles().settings(program.folder(), program.surroundings.environment(), consensus);
             OfflineRaft raft = files.components().containsKey("consensus.raft")
@@ -140,14 +139,14 @@ final class StateCommand {
         @Override
         public Integer call() throws IOException {
             parent.open(consensus, "exporting state", (files, store) -> {
-                OfflineState state = Providers.one(OfflineState.class, one -> true, "");
+                OfflineState state = Providers.one(OfflineState.class);
                 AtomicLong exported = new AtomicLong();
                 OutputFile.write(
                         file,
                         parent.program.surroundings.out(),
                         out -> exported.set(state.exportTo(store, out, files.privacy())));
                 exportRecords(store);
-                long stored = countPins(store);
+                long stored = Cursors.count(store.scan(Space.PINS, new byte[0], null));
                 if (exported.get() < stored) {
                     throw new CommandFailed("exporting state: " + (stored - exported.get()) + " of " + stored
                             + " pins cannot be decoded and are missing from the output, which has all others;"
@@ -170,16 +169,6 @@ final class StateCommand {
             } else if (any) {
                 parent.say("the cluster records were not exported; name a file for them with --records");
             }
-        }
-
-        private static long countPins(Datastore store) {
-            long count = 0;
-            try (Cursor<Row> rows = store.scan(Space.PINS, new byte[0], null)) {
-                while (rows.next() != null) {
-                    count++;
-                }
-            }
-            return count;
         }
     }
 
@@ -329,7 +318,7 @@ final class StateCommand {
         }
 
         private InputStream pins(InputStream in, PinChanges changes) throws IOException {
-            PinText text = Providers.one(PinText.class, one -> true, "");
+            PinText text = Providers.one(PinText.class);
             PinFile file;
             try (in) {
                 file = text.read(in, partial);

@@ -45,7 +45,7 @@ final class SwitchToEmbeddedCommand implements Callable<Integer> {
         ServiceCommand program = parent.program;
         FolderLock lock = FolderLock.take(program.folder(), ServiceCommand.NAME);
         try {
-            Providers.one(NodeSwitch.class, provider -> true, "")
+            Providers.one(NodeSwitch.class)
                     .toEmbedded(program.folder(), Path.of(repository), program.surroundings.environment())
                     .forEach(program.surroundings.err()::println);
         } finally {

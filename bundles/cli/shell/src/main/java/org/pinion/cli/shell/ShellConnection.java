@@ -79,7 +79,7 @@ final class ShellConnection {
     /** Ends a connection that has not shown the key by now. */
     void endUnlessGreeted() {
         if (!greeted) {
-            end();
+            ShellSocket.end(channel);
         }
     }
 
@@ -102,7 +102,7 @@ final class ShellConnection {
         } catch (IOException | RejectedExecutionException e) {
             LOG.debug("a shell connection ended: {}", e.toString());
         } finally {
-            end();
+            ShellSocket.end(channel);
             frames.close();
             try {
                 session.close();
@@ -160,7 +160,7 @@ final class ShellConnection {
             frames.writeTo(out);
         } catch (IOException e) {
             LOG.debug("a shell client is gone: {}", e.toString());
-            end();
+            ShellSocket.end(channel);
         }
     }
 
@@ -195,13 +195,5 @@ final class ShellConnection {
                 frames.putSurely(answer);
             }
         });
-    }
-
-    private void end() {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            LOG.debug("cannot close a shell connection", e);
-        }
     }
 }

@@ -70,10 +70,6 @@ final class ShellFailure extends RuntimeException {
         return new ShellFailure(INTERRUPTED, "interrupted");
     }
 
-    int status() {
-        return status;
-    }
-
     /** The exit status that stands for a failure of any command, ours or others'. */
     static int statusOf(Throwable failure) {
         int status = FAILED;

@@ -25,9 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +39,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.pinion.common.RandomBytes;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.internal.EndpointRegistry;
 import org.pinion.spi.exec.Executors;
@@ -140,9 +139,7 @@ public final class ShellSocket {
 
     /** Written under another name with its mode, so that nobody ever sees it with another one. */
     private String key() throws IOException {
-        byte[] random = new byte[KEY_BYTES];
-        new SecureRandom().nextBytes(random);
-        String key = HexFormat.of().formatHex(random);
+        String key = RandomBytes.hex(KEY_BYTES);
         Path fresh = folder.resolve("." + ShellFrame.KEY_FILE + ".new");
         Files.deleteIfExists(fresh);
         Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)));
@@ -193,7 +190,7 @@ public final class ShellSocket {
         }
     }
 
-    private static void end(SocketChannel client) {
+    static void end(SocketChannel client) {
         try {
             client.close();
         } catch (IOException e) {

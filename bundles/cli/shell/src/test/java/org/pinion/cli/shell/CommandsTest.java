@@ -178,7 +178,8 @@ class CommandsTest {
                     .as(String.join(" ", words))
                     .isInstanceOfSatisfying(
                             ShellFailure.class,
-                            failure -> assertThat(failure.status()).isEqualTo(ShellFailure.WRONG_USAGE));
+                            failure ->
+                                    assertThat(ShellFailure.statusOf(failure)).isEqualTo(ShellFailure.WRONG_USAGE));
         }
     }
 
@@ -188,7 +189,7 @@ class CommandsTest {
         assertThatThrownBy(() -> peer.run("status"))
                 .isInstanceOfSatisfying(
                         ShellFailure.class,
-                        failure -> assertThat(failure.status()).isEqualTo(ShellFailure.FAILED))
+                        failure -> assertThat(ShellFailure.statusOf(failure)).isEqualTo(ShellFailure.FAILED))
                 .hasMessageContaining("PinStatuses is not available")
                 .hasMessageContaining("cluster:components");
         for (String command : List.of("components", "config-show", "config-save", "config-reload", "id", "metrics")) {
@@ -203,7 +204,7 @@ class CommandsTest {
         assertThatThrownBy(() -> peer.run("pin-ls"))
                 .isInstanceOfSatisfying(
                         ShellFailure.class,
-                        failure -> assertThat(failure.status()).isEqualTo(ShellFailure.INTERRUPTED));
+                        failure -> assertThat(ShellFailure.statusOf(failure)).isEqualTo(ShellFailure.INTERRUPTED));
         assertThat(Thread.interrupted()).isTrue();
         awaitClosedCursors();
     }
