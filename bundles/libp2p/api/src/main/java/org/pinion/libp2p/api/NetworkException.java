@@ -14,6 +14,7 @@
 package org.pinion.libp2p.api;
 
 import java.io.IOException;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** A failure between two peers. Stages complete with it; the message names the peer or stream, and the cause. */
@@ -86,6 +87,11 @@ public class NetworkException extends IOException {
             each = each.getCause();
         }
         return false;
+    }
+
+    /** Returns the failure of a stage without the {@link CompletionException} that later stages wrap it in. */
+    public static Throwable unwrap(Throwable error) {
+        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     }
 
     /** What went wrong. */

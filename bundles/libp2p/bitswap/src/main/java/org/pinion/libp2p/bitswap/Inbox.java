@@ -14,9 +14,7 @@
 package org.pinion.libp2p.bitswap;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.ExchangeSettings;
 import org.pinion.libp2p.api.NetworkException;
+import org.pinion.libp2p.api.PeerCounts;
 import org.pinion.libp2p.api.ProtocolException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.exec.MemoryBudget;
@@ -68,7 +67,7 @@ final class Inbox {
     private final MemoryBudget budget;
     private final SpareArrays arrays = new SpareArrays();
     private final Set<Inbound> open = ConcurrentHashMap.newKeySet();
-    private final Map<PeerId, Integer> streams = new HashMap<>();
+    private final PeerCounts streams = new PeerCounts(MAX_STREAMS_PER_PEER);
 
     Inbox(ExchangeSettings settings, Workers workers, Handler handler, LongSupplier nanos, MemoryBudget budget) {
         this.settings = settings;
@@ -163,7 +162,7 @@ final class Inbox {
                 stream.close();
                 return;
             }
-            Throwable cause = NetworkErrors.cause(error);
+            Throwable cause = NetworkException.unwrap(error);
             boolean violation = cause instanceof ProtocolException;
             boolean busy = cause instanceof RejectedExecutionException;
             stream.reset(
@@ -180,14 +179,9 @@ final class Inbox {
 
     /** Takes over a stream that a peer opened. */
     void accept(Stream stream) {
-        PeerId peer = stream.remotePeer();
-        synchronized (streams) {
-            int count = streams.merge(peer, 1, Integer::sum);
-            if (count > MAX_STREAMS_PER_PEER) {
-                streams.put(peer, count - 1);
-                stream.reset(Stream.RESET_RESOURCE_LIMIT);
-                return;
-            }
+        if (!streams.tryAcquire(stream.remotePeer())) {
+            stream.reset(Stream.RESET_RESOURCE_LIMIT);
+            return;
         }
         Inbound inbound = new Inbound(stream);
         open.add(inbound);
@@ -198,9 +192,7 @@ final class Inbox {
         if (!open.remove(inbound)) {
             return false;
         }
-        synchronized (streams) {
-            streams.computeIfPresent(inbound.stream.remotePeer(), (p, count) -> count == 1 ? null : count - 1);
-        }
+        streams.release(inbound.stream.remotePeer());
         return true;
     }
 

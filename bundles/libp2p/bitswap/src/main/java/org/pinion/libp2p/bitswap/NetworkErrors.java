@@ -13,24 +13,20 @@
  */
 package org.pinion.libp2p.bitswap;
 
-import java.util.concurrent.CompletionException;
 import org.pinion.libp2p.api.NetworkException;
 
 /** Small help with failures of stages. */
 final class NetworkErrors {
     private NetworkErrors() {}
 
-    static Throwable cause(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-    }
-
     static String message(Throwable error) {
-        return String.valueOf(cause(error).getMessage());
+        return String.valueOf(NetworkException.unwrap(error).getMessage());
     }
 
     /** Whether a stream was reset, while its connection may live on. */
     static boolean isReset(Throwable error) {
-        return cause(error) instanceof NetworkException known && known.reason() == NetworkException.Reason.RESET;
+        return NetworkException.unwrap(error) instanceof NetworkException known
+                && known.reason() == NetworkException.Reason.RESET;
     }
 
     static NetworkException closed(String what) {

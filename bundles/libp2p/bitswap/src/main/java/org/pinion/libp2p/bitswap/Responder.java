@@ -70,7 +70,7 @@ final class Responder {
         this.peer = peer;
         this.owner = peer.toString();
         this.shared = shared;
-        this.ledger = new Ledger(shared.settings().maxWantsPerPeer());
+        this.ledger = new Ledger(shared.settings.maxWantsPerPeer());
     }
 
     Ledger ledger() {
@@ -121,13 +121,13 @@ final class Responder {
             Optional<byte[]> data = Optional.empty();
             boolean have;
             if (entry.haveOnly) {
-                OptionalLong size = shared.blocks().size(entry.cid);
+                OptionalLong size = shared.blocks.size(entry.cid);
                 have = size.isPresent();
                 if (have && size.getAsLong() <= INLINE_BYTES) {
-                    data = shared.blocks().get(entry.cid);
+                    data = shared.blocks.get(entry.cid);
                 }
             } else {
-                data = shared.blocks().get(entry.cid).filter(bytes -> sendable(entry.cid, bytes));
+                data = shared.blocks.get(entry.cid).filter(bytes -> sendable(entry.cid, bytes));
                 have = data.isPresent();
             }
             if (data.isPresent()) {
@@ -148,7 +148,7 @@ final class Responder {
     }
 
     private boolean sendable(Cid cid, byte[] bytes) {
-        if (bytes.length <= shared.settings().maxBlockBytes()) {
+        if (bytes.length <= shared.settings.maxBlockBytes()) {
             return true;
         }
         LOG.debug("block {} of {} bytes is too large to be sent", cid, bytes.length);
@@ -247,8 +247,8 @@ final class Responder {
     }
 
     private CompletionStage<Void> write(Stream stream, Answer answer) {
-        shared.counters().blocksSent.add(answer.blocks.size());
-        shared.counters().bytesSent.add(answer.blockBytes);
+        shared.counters.blocksSent.add(answer.blocks.size());
+        shared.counters.bytesSent.add(answer.blockBytes);
         ByteBuffer frame = BitswapCodec.frame(answer.message(), Dialect.of(stream.protocol()));
         return stream.write(frame);
     }
@@ -256,7 +256,7 @@ final class Responder {
     /** Opens the stream for answers; it stays open for later ones. */
     private CompletableFuture<Stream> open() {
         CompletableFuture<Stream> opening =
-                shared.host().newStream(peer, Dialect.PROTOCOLS).toCompletableFuture();
+                shared.host.newStream(peer, Dialect.PROTOCOLS).toCompletableFuture();
         stream = opening;
         opening.thenAccept(opened -> opened.read().whenComplete((data, error) -> {
             // The peer never writes here. EOF is only a half-close: Helia sends it at once and goes on reading.

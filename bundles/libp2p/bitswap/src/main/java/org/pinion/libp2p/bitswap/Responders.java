@@ -38,11 +38,11 @@ import org.pinion.spi.exec.Workers;
 final class Responders {
     private static final Duration NO_PROGRESS = Duration.ofSeconds(60);
 
-    private final Host host;
-    private final ExchangeBlockstore blocks;
-    private final ExchangeSettings settings;
+    final Host host;
+    final ExchangeBlockstore blocks;
+    final ExchangeSettings settings;
     private final Workers workers;
-    private final Counters counters;
+    final Counters counters;
     private final LongSupplier nanos;
     private final Map<PeerId, Responder> responders = new ConcurrentHashMap<>();
     private final MemoryBudget memory;
@@ -139,18 +139,6 @@ final class Responders {
         uploads.touch(peer);
     }
 
-    Host host() {
-        return host;
-    }
-
-    ExchangeBlockstore blocks() {
-        return blocks;
-    }
-
-    ExchangeSettings settings() {
-        return settings;
-    }
-
     /** Lets a worker run a task; false if too many wait: the next tick tries again. */
     boolean begin(Runnable task) {
         try {
@@ -159,10 +147,6 @@ final class Responders {
         } catch (RejectedExecutionException busy) {
             return false;
         }
-    }
-
-    Counters counters() {
-        return counters;
     }
 
     long nanoTime() {

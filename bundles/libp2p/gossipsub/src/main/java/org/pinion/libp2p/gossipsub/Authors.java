@@ -31,17 +31,8 @@ final class Authors {
     static final int MAX_KNOWN = 1024;
 
     /** An author, and the key as its messages carry it: null when the id holds it. */
-    private static final class Author {
-        final PeerId id;
-        final PublicKey key;
-        final byte @Nullable [] given;
-
-        Author(PeerId id, PublicKey key, byte @Nullable [] given) {
-            this.id = id;
-            this.key = key;
-            this.given = given;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Author(PeerId id, PublicKey key, byte @Nullable [] given) {}
 
     private final Map<ByteBuffer, Author> known = new BoundedMap<>(MAX_KNOWN, true);
 

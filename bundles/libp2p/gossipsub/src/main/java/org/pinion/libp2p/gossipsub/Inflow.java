@@ -40,15 +40,8 @@ final class Inflow {
     }
 
     /** What was read: a frame, or the end. */
-    private static final class Item {
-        final byte @Nullable [] frame;
-        final @Nullable Throwable error;
-
-        Item(byte @Nullable [] frame, @Nullable Throwable error) {
-            this.frame = frame;
-            this.error = error;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Item(byte @Nullable [] frame, @Nullable Throwable error) {}
 
     private final Lane lane;
     private final MessageReader reader;

@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
@@ -171,7 +170,7 @@ final class Links {
 
     private void retry(PeerLink link, @Nullable Throwable error) {
         boolean unsupported = error != null
-                && cause(error) instanceof NetworkException e
+                && NetworkException.unwrap(error) instanceof NetworkException e
                 && e.reason() == Reason.PROTOCOL_NOT_SUPPORTED;
         if (!current(link) || unsupported) {
             return;
@@ -233,7 +232,7 @@ final class Links {
     }
 
     private void ended(PeerLink link, Stream stream, @Nullable Throwable error) {
-        if (error != null && cause(error) instanceof ProtocolException violation) {
+        if (error != null && NetworkException.unwrap(error) instanceof ProtocolException violation) {
             offended(link.peer, violation.getMessage());
             return;
         }
@@ -242,7 +241,10 @@ final class Links {
             stream.close();
         } else {
             stream.reset(Stream.RESET_NONE);
-            LOG.debug("pubsub stream of {} ended: {}", link.peer, cause(error).getMessage());
+            LOG.debug(
+                    "pubsub stream of {} ended: {}",
+                    link.peer,
+                    NetworkException.unwrap(error).getMessage());
         }
         handler.silent(link.peer);
     }
@@ -289,9 +291,5 @@ final class Links {
             link.inbound.reset(Stream.RESET_NONE);
             link.inbound = null;
         }
-    }
-
-    private static Throwable cause(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
     }
 }

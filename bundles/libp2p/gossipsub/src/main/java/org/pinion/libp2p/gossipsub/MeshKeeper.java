@@ -87,11 +87,7 @@ final class MeshKeeper {
     /** Waiting for the heartbeat would leave a new peer without messages for many seconds. */
     void graftNewcomer(String topic, PeerState peer, ControlBatch batch, long now) {
         Set<PeerState> members = mesh.mesh.get(topic);
-        if (members != null
-                && members.size() < sizes.d()
-                && peer.meshable()
-                && !members.contains(peer)
-                && backOffs.mayGraft(topic, peer.id, now)) {
+        if (members != null && members.size() < sizes.d() && mayGraft(topic, peer, members, now)) {
             graft(topic, peer, members, batch);
         }
     }
@@ -163,8 +159,7 @@ final class MeshKeeper {
     }
 
     private void fill(String topic, Set<PeerState> members, int size, ControlBatch batch, long now) {
-        List<PeerState> candidates = peers.pick(
-                topic, peer -> peer.meshable() && !members.contains(peer) && backOffs.mayGraft(topic, peer.id, now));
+        List<PeerState> candidates = peers.pick(topic, peer -> mayGraft(topic, peer, members, now));
         candidates.stream()
                 .limit(Math.max(0, size - members.size()))
                 .forEach(peer -> graft(topic, peer, members, batch));
@@ -195,8 +190,7 @@ final class MeshKeeper {
         }
         for (PeerState peer : order.subList(keep, order.size())) {
             members.remove(peer);
-            backOffs.add(topic, peer.id, Limits.PRUNE_BACK_OFF, now);
-            batch.prune(peer.id, prune(topic, peer, others(topic, peer), Limits.PRUNE_BACK_OFF));
+            refuse(topic, peer, others(topic, peer), batch, now);
         }
     }
 
@@ -205,16 +199,13 @@ final class MeshKeeper {
         if (outbound >= sizes.out()) {
             return;
         }
-        peers
-                .pick(
-                        topic,
-                        peer -> peer.outbound
-                                && peer.meshable()
-                                && !members.contains(peer)
-                                && backOffs.mayGraft(topic, peer.id, now))
-                .stream()
+        peers.pick(topic, peer -> peer.outbound && mayGraft(topic, peer, members, now)).stream()
                 .limit(sizes.out() - outbound)
                 .forEach(peer -> graft(topic, peer, members, batch));
+    }
+
+    private boolean mayGraft(String topic, PeerState peer, Set<PeerState> members, long now) {
+        return peer.meshable() && !members.contains(peer) && backOffs.mayGraft(topic, peer.id, now);
     }
 
     private static void graft(String topic, PeerState peer, Set<PeerState> members, ControlBatch batch) {

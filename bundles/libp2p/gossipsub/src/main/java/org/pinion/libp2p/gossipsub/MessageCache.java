@@ -34,18 +34,7 @@ final class MessageCache {
     private final Map<MessageId, Entry> entries = new HashMap<>();
     private int bytes;
 
-    private static final class Entry {
-        final Message message;
-        final String topic;
-        final int bytes;
-        final Map<PeerId, Integer> given = new HashMap<>(2);
-
-        Entry(Message message, String topic, int bytes) {
-            this.message = message;
-            this.topic = topic;
-            this.bytes = bytes;
-        }
-    }
+    private record Entry(Message message, String topic, int bytes, Map<PeerId, Integer> given) {}
 
     MessageCache(int windows, int gossipWindows, int maxBytes) {
         this.gossipWindows = gossipWindows;
@@ -68,7 +57,7 @@ final class MessageCache {
 
     void put(MessageId id, String topic, Message message) {
         byte[] data = message.data();
-        Entry entry = new Entry(message, topic, 256 + (data == null ? 0 : data.length));
+        Entry entry = new Entry(message, topic, 256 + (data == null ? 0 : data.length), new HashMap<>(2));
         if (entries.putIfAbsent(id, entry) == null) {
             windows.getFirst().add(id);
             bytes += entry.bytes;

@@ -41,11 +41,6 @@ final class Router {
     private final Gossip gossip;
     private final MeshKeeper keeper;
 
-    /** Decisions for peers of whom no signed addresses are known. */
-    Router(PubSubSettings settings, RandomGenerator random) {
-        this(settings, random, peer -> Optional.empty());
-    }
-
     /**
      * Decisions without any peers yet.
      *

@@ -15,18 +15,17 @@ package org.pinion.libp2p.gossipsub;
 
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import org.pinion.common.BoundedMap;
 
 /** Remembers ids for a time counted from when each was first seen. Bounded: the oldest go first. One thread. */
 final class SeenCache {
     private long ttlNanos;
-    private final int maxIds;
-    private final Map<MessageId, Long> firstSeen = new LinkedHashMap<>();
+    private final Map<MessageId, Long> firstSeen;
 
     SeenCache(Duration ttl, int maxIds) {
         this.ttlNanos = ttl.toNanos();
-        this.maxIds = maxIds;
+        this.firstSeen = new BoundedMap<>(maxIds, false);
     }
 
     /** Remembers for this long from now on. */
@@ -46,11 +45,6 @@ final class SeenCache {
         }
         firstSeen.remove(id);
         firstSeen.put(id, now);
-        if (firstSeen.size() > maxIds) {
-            Iterator<MessageId> oldest = firstSeen.keySet().iterator();
-            oldest.next();
-            oldest.remove();
-        }
         return true;
     }
 

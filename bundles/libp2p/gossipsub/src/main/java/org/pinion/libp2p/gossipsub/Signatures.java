@@ -14,7 +14,7 @@
 package org.pinion.libp2p.gossipsub;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import org.pinion.common.ByteArrays;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Identity;
 
@@ -39,9 +39,6 @@ final class Signatures {
 
     /** What the signature of a message covers. */
     static byte[] signed(Message message) {
-        byte[] fields = RpcCodec.encode(message, false);
-        byte[] all = Arrays.copyOf(PREFIX, PREFIX.length + fields.length);
-        System.arraycopy(fields, 0, all, PREFIX.length, fields.length);
-        return all;
+        return ByteArrays.concat(PREFIX, RpcCodec.encode(message, false));
     }
 }

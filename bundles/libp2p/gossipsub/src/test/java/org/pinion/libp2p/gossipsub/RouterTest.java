@@ -49,7 +49,7 @@ class RouterTest {
             1 << 20,
             32);
 
-    private final Router router = new Router(SMALL, new SplittableRandom(1));
+    private final Router router = new Router(SMALL, new SplittableRandom(1), peer -> Optional.empty());
     private long now = 1_000_000_000_000L;
 
     private static PeerId peer(int number) {

@@ -125,7 +125,6 @@ final class SelfDescription implements IdentifyService.Self, AutoNatClient.Self 
     @Override
     public void observed(Connection connection, Multiaddr address) {
         if (host.observed().observed(connection, address)) {
-            host.announced().changed();
             onChange.run();
         }
         host.seen().run();
@@ -156,7 +155,6 @@ final class SelfDescription implements IdentifyService.Self, AutoNatClient.Self 
     @Override
     public void reachedAt(Set<Multiaddr> addresses) {
         if (host.observed().reachedAt(addresses)) {
-            host.announced().changed();
             onChange.run();
         }
     }

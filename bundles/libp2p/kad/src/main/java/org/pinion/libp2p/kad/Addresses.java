@@ -14,7 +14,6 @@
 package org.pinion.libp2p.kad;
 
 import java.net.InetAddress;
-import java.util.Optional;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.libp2p.api.PublicNetwork;
 
@@ -22,37 +21,18 @@ import org.pinion.libp2p.api.PublicNetwork;
 final class Addresses {
     private Addresses() {}
 
-    /** The IP address inside a multiaddress; empty for names. */
-    static Optional<InetAddress> ip(Multiaddr address) {
-        return PublicNetwork.ip(address);
-    }
-
     static boolean isRelay(Multiaddr address) {
         return address.has("p2p-circuit");
     }
 
     static boolean isLoopback(Multiaddr address) {
-        return ip(address).filter(InetAddress::isLoopbackAddress).isPresent();
-    }
-
-    /** True for an IP address that everybody can reach. */
-    static boolean isPublic(Multiaddr address) {
-        return PublicNetwork.contains(address);
-    }
-
-    static boolean isPublic(InetAddress ip) {
-        return PublicNetwork.contains(ip);
+        return PublicNetwork.ip(address).filter(InetAddress::isLoopbackAddress).isPresent();
     }
 
     /** True for an IP address of a private network or of this machine. */
     static boolean isPrivate(Multiaddr address) {
-        return ip(address)
-                .filter(ip -> !isPublic(ip) && !PublicNetwork.isUnusable(ip))
+        return PublicNetwork.ip(address)
+                .filter(ip -> !PublicNetwork.contains(ip) && !PublicNetwork.isUnusable(ip))
                 .isPresent();
-    }
-
-    /** True for a name that may be on the public network. */
-    static boolean isPublicName(Multiaddr address) {
-        return PublicNetwork.mayResolve(address);
     }
 }

@@ -157,7 +157,7 @@ final class Delivery {
         if (error == null) {
             result.complete(null);
         } else {
-            result.completeExceptionally(Failures.cause(error));
+            result.completeExceptionally(NetworkException.unwrap(error));
         }
     }
 }

@@ -14,15 +14,11 @@
 package org.pinion.libp2p.kad;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import org.pinion.libp2p.api.NetworkException;
 
 /** Small help with failures of stages. */
 final class Failures {
     private Failures() {}
-
-    static Throwable cause(Throwable error) {
-        return error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-    }
 
     /** Completes {@code to} with the outcome of {@code from}. */
     static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
@@ -30,12 +26,12 @@ final class Failures {
             if (error == null) {
                 to.complete(value);
             } else {
-                to.completeExceptionally(cause(error));
+                to.completeExceptionally(NetworkException.unwrap(error));
             }
         });
     }
 
     static String message(Throwable error) {
-        return String.valueOf(cause(error).getMessage());
+        return String.valueOf(NetworkException.unwrap(error).getMessage());
     }
 }

@@ -202,10 +202,7 @@ final class Kademlia implements Routing {
             return CompletableFuture.failedFuture(new IllegalArgumentException("the key must not be empty"));
         }
         byte[] wanted = key.clone();
-        return inLane(result -> {
-            if (tooMany(result)) {
-                return;
-            }
+        return search(result -> {
             all(dhts.stream().map(dht -> dht.search(wanted)).toList()).thenAccept(found -> {
                 Set<PeerId> peers = new HashSet<>();
                 found.forEach(peers::addAll);
@@ -229,10 +226,7 @@ final class Kademlia implements Routing {
             return CompletableFuture.failedFuture(new IllegalArgumentException("the key must not be empty"));
         }
         byte[] wanted = key.clone();
-        return inLane(result -> {
-            if (tooMany(result)) {
-                return;
-            }
+        return search(result -> {
             Found all = new Found(host.id(), most, found, result);
             all(dhts.stream().map(dht -> dht.findProviders(wanted, all)).toList())
                     .thenRun(() -> result.complete(null));
@@ -246,10 +240,7 @@ final class Kademlia implements Routing {
                     new IllegalArgumentException(keys.size() + " keys at once, limit " + Limits.ANNOUNCED_KEYS));
         }
         List<byte[]> wanted = List.copyOf(keys);
-        return inLane(result -> {
-            if (tooMany(result)) {
-                return;
-            }
+        return search(result -> {
             Map<Scope, CompletableFuture<List<Integer>>> sent = new EnumMap<>(Scope.class);
             dhts.forEach(dht -> sent.put(dht.scope(), dht.provide(wanted, result::isDone)));
             CompletableFuture.allOf(sent.values().toArray(CompletableFuture[]::new))
@@ -267,21 +258,15 @@ final class Kademlia implements Routing {
 
     @Override
     public CompletableFuture<Optional<byte[]>> getIpnsRecord(PeerId name) {
-        return inLane(result -> {
-            if (!tooMany(result)) {
-                Failures.forward(new IpnsLookup(name, dhts, records, clock).get(), result);
-            }
-        });
+        return search(result -> Failures.forward(new IpnsLookup(name, dhts, records, clock).get(), result));
     }
 
     @Override
     public CompletableFuture<Void> putIpnsRecord(PeerId name, byte[] record) {
         byte[] copy = record.clone();
-        return inLane(result -> {
-            if (!tooMany(result)) {
-                Supplier<Scope> decisive = () -> usesWan() || settings.lan() == Mode.OFF ? Scope.WAN : Scope.LAN;
-                Failures.forward(new IpnsLookup(name, dhts, records, clock).put(copy, decisive), result);
-            }
+        return search(result -> {
+            Supplier<Scope> decisive = () -> usesWan() || settings.lan() == Mode.OFF ? Scope.WAN : Scope.LAN;
+            Failures.forward(new IpnsLookup(name, dhts, records, clock).put(copy, decisive), result);
         });
     }
 
@@ -328,6 +313,15 @@ final class Kademlia implements Routing {
                     closed.get() ? closedError() : new NetworkException(Reason.LIMIT, "the routing is busy", refused));
         }
         return result;
+    }
+
+    /** As {@link #inLane}, but fails the task instead of running it while too many searches are under way. */
+    private <T> CompletableFuture<T> search(Consumer<CompletableFuture<T>> task) {
+        return inLane(result -> {
+            if (!tooMany(result)) {
+                task.accept(result);
+            }
+        });
     }
 
     private static NetworkException closedError() {

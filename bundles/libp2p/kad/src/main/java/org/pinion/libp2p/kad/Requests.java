@@ -219,13 +219,13 @@ final class Requests {
             if (stream != null && answer != null) {
                 stream.close();
             } else if (stream != null) {
-                boolean violation = error != null && Failures.cause(error) instanceof ProtocolException;
+                boolean violation = error != null && NetworkException.unwrap(error) instanceof ProtocolException;
                 stream.reset(violation ? Stream.RESET_PROTOCOL_VIOLATION : Stream.RESET_NONE);
             }
             if (answer != null) {
                 result.complete(answer);
             } else if (error != null) {
-                result.completeExceptionally(Failures.cause(error));
+                result.completeExceptionally(NetworkException.unwrap(error));
             }
             startNext();
         }

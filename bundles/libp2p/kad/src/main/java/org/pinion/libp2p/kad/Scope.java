@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.pinion.common.ByteArrays;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.libp2p.api.PublicNetwork;
 
 /**
  * The two DHTs: one of peers that share a private network, one of peers that everybody can reach. Each has its own
@@ -56,12 +57,12 @@ enum Scope {
 
         @Override
         boolean canAsk(Collection<Multiaddr> known) {
-            return known.stream().anyMatch(address -> !Addresses.isRelay(address) && Addresses.isPublic(address));
+            return known.stream().anyMatch(address -> !Addresses.isRelay(address) && PublicNetwork.contains(address));
         }
 
         @Override
         boolean credible(Multiaddr address, boolean sameMachine) {
-            return Addresses.isPublic(address) || Addresses.isPublicName(address);
+            return PublicNetwork.contains(address) || PublicNetwork.mayResolve(address);
         }
     };
 
@@ -123,13 +124,13 @@ enum Scope {
 
     /** A public address on our own network: shared with us, or reached without a gateway. */
     private static boolean isNear(Multiaddr remote, Place place) {
-        Optional<InetAddress> ip = Addresses.ip(remote).filter(Addresses::isPublic);
+        Optional<InetAddress> ip = PublicNetwork.ip(remote).filter(PublicNetwork::contains);
         if (ip.isEmpty()) {
             return false;
         }
         boolean shared = place.ours().stream()
                 .filter(ours -> !Addresses.isRelay(ours))
-                .map(Addresses::ip)
+                .map(PublicNetwork::ip)
                 .anyMatch(ip::equals);
         return shared || place.onLink().test(ip.get());
     }

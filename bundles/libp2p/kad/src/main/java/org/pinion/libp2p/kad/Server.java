@@ -13,10 +13,8 @@
  */
 package org.pinion.libp2p.kad;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +24,8 @@ import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.MessageReader;
 import org.pinion.libp2p.api.MessageWriter;
+import org.pinion.libp2p.api.NetworkException;
+import org.pinion.libp2p.api.PeerCounts;
 import org.pinion.libp2p.api.ProtocolException;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.spi.exec.Cancellable;
@@ -40,7 +40,7 @@ final class Server {
     private final Lane lane;
     private final Answers answers;
     private final Set<Inbound> open = new HashSet<>();
-    private final Map<PeerId, Integer> streams = new HashMap<>();
+    private final PeerCounts streams = new PeerCounts(Limits.INBOUND_STREAMS_PER_PEER);
     private final Set<PeerId> violators = BoundedMap.newSet(Limits.VIOLATORS);
     private boolean closed;
 
@@ -59,14 +59,10 @@ final class Server {
     }
 
     private void add(Stream stream) {
-        PeerId peer = stream.remotePeer();
-        boolean tooMany = open.size() >= Limits.INBOUND_STREAMS
-                || streams.getOrDefault(peer, 0) >= Limits.INBOUND_STREAMS_PER_PEER;
-        if (tooMany || closed) {
-            stream.reset(tooMany ? Stream.RESET_RESOURCE_LIMIT : Stream.RESET_NONE);
+        if (closed || open.size() >= Limits.INBOUND_STREAMS || !streams.tryAcquire(stream.remotePeer())) {
+            stream.reset(closed ? Stream.RESET_NONE : Stream.RESET_RESOURCE_LIMIT);
             return;
         }
-        streams.merge(peer, 1, Integer::sum);
         Inbound inbound = new Inbound(stream);
         open.add(inbound);
         inbound.start();
@@ -185,7 +181,7 @@ final class Server {
         }
 
         private void broken(@Nullable Throwable error) {
-            if (error == null || !(Failures.cause(error) instanceof ProtocolException violation)) {
+            if (error == null || !(NetworkException.unwrap(error) instanceof ProtocolException violation)) {
                 LOG.debug(
                         "a stream of {} ends: {}",
                         stream.remotePeer(),
@@ -207,7 +203,7 @@ final class Server {
             if (!open.remove(this)) {
                 return;
             }
-            streams.computeIfPresent(stream.remotePeer(), (peer, count) -> count == 1 ? null : count - 1);
+            streams.release(stream.remotePeer());
             if (timer != null) {
                 timer.cancel();
             }

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.PeerAddresses;
 import org.pinion.libp2p.api.RecordStore;
 import org.pinion.libp2p.kad.KadMessage.Value;
@@ -128,7 +129,7 @@ final class ServerRecords {
 
     private CompletableFuture<Boolean> write(Function<Instant, Boolean> operation) {
         return call(operation).whenComplete((done, error) -> {
-            if (error != null && !(Failures.cause(error) instanceof Refusal) && !probing) {
+            if (error != null && !(NetworkException.unwrap(error) instanceof Refusal) && !probing) {
                 LOG.warn("the DHT server cannot store records of other peers: {}", Failures.message(error));
                 warned = true;
                 probing = true;

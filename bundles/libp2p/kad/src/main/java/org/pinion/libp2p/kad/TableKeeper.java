@@ -198,7 +198,7 @@ final class TableKeeper {
 
     void failed(PeerId peer, Throwable error) {
         // Our own limits, and a connection that either side trimmed, say nothing about the peer.
-        boolean blameless = Failures.cause(error) instanceof NetworkException network
+        boolean blameless = NetworkException.unwrap(error) instanceof NetworkException network
                 && (network.reason() == Reason.CLOSED || (network.reason() == Reason.LIMIT && !isRelayed(peer)));
         if (!closed && !blameless && table.remove(peer)) {
             evicted.put(peer, host.peerstore().addresses(peer));

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
+import org.pinion.libp2p.api.PublicNetwork;
 
 class ScopeTest {
     private static final Multiaddr LOOPBACK = at("127.0.0.1");
@@ -71,17 +72,17 @@ class ScopeTest {
     void rangesOfNetworksAreKnown() {
         assertThat(Stream.of("8.8.8.8", "172.32.0.1", "192.169.0.1", "2606:4700::1")
                         .map(ScopeTest::at))
-                .allMatch(Addresses::isPublic)
+                .allMatch(PublicNetwork::contains)
                 .noneMatch(Addresses::isPrivate);
         assertThat(Stream.of("10.1.2.3", "172.31.0.1", "169.254.1.1", "fd00::1", "fe80::1", "::1")
                         .map(ScopeTest::at))
-                .noneMatch(Addresses::isPublic)
+                .noneMatch(PublicNetwork::contains)
                 .allMatch(Addresses::isPrivate);
         assertThat(Stream.of("0.0.0.0", "224.0.0.1", "255.255.255.255", "203.0.113.9", "ff02::1", "2001:db8::1")
                         .map(ScopeTest::at))
-                .noneMatch(Addresses::isPublic)
+                .noneMatch(PublicNetwork::contains)
                 .noneMatch(Addresses::isPrivate);
-        assertThat(Addresses.isPublic(NAME)).isFalse();
+        assertThat(PublicNetwork.contains(NAME)).isFalse();
     }
 
     private static Scope.Place place(Multiaddr remote, Multiaddr known) {

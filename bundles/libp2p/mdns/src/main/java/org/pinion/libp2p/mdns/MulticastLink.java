@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.libp2p.api.PublicNetwork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,20 +116,10 @@ final class MulticastLink implements Link {
 
     /** Others are too far away to tell us anything. */
     private boolean isNeighbour(InetAddress source) {
-        byte[] theirs = source.getAddress();
         return subnets.stream().anyMatch(subnet -> {
             byte[] ours = subnet.getAddress().getAddress();
-            int bits = subnet.getNetworkPrefixLength();
-            if (ours.length != theirs.length) {
-                return false;
-            }
-            for (int bit = 0; bit < bits && bit < ours.length * 8; bit++) {
-                int mask = 0x80 >> (bit & 7);
-                if ((ours[bit >> 3] & mask) != (theirs[bit >> 3] & mask)) {
-                    return false;
-                }
-            }
-            return true;
+            return new PublicNetwork.Range(ours, Math.min(subnet.getNetworkPrefixLength(), 8 * ours.length))
+                    .contains(source);
         });
     }
 

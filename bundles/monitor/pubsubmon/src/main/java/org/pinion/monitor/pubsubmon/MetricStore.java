@@ -15,7 +15,6 @@ package org.pinion.monitor.pubsubmon;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,17 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Metric;
 
 /**
- * The last metrics of every peer, and which of them were already reported as expired. No clock, no I/O. Any thread; every
- * call is short.
+ * The latest metric of every name and peer, and which of them were already reported as expired. No clock, no I/O.
+ * Any thread; every call is short.
  */
 final class MetricStore {
-    /** Metrics kept per name and peer. */
-    static final int WINDOW = 25;
     /** Rounds after which an expired metric is reported again. */
     static final int ROUNDS_UNTIL_REPEAT = 300;
     /** How long after its end a peer's last metric of a name is forgotten. */
@@ -43,7 +39,7 @@ final class MetricStore {
     private static final int BYTES_PER_METRIC = 256;
 
     private final Bounds bounds;
-    private final SortedMap<String, Map<PeerId, Window>> windows = new TreeMap<>();
+    private final SortedMap<String, Map<PeerId, Slot>> slots = new TreeMap<>();
     private final Map<PeerId, Integer> namesOfPeers = new HashMap<>();
     private final Map<String, Usable> usableByName = new HashMap<>();
     private long bytes;
@@ -57,7 +53,7 @@ final class MetricStore {
      * @param names names; metrics of more names are refused
      * @param namesOfAPeer names of one peer; its metrics of more names are refused
      * @param peers peers per name; for one more the one that expired first is forgotten
-     * @param bytes all together; beyond it earlier metrics are forgotten, then the peers that expired first
+     * @param bytes all together; beyond it the metrics that expired first are forgotten
      */
     record Bounds(int names, int namesOfAPeer, int peers, long bytes) {}
 
@@ -68,22 +64,27 @@ final class MetricStore {
 
     /** Adds a metric; false if there are too many names already, of all peers or of this one. */
     synchronized boolean add(Metric metric) {
-        Map<PeerId, Window> peers = windows.getOrDefault(metric.name(), new HashMap<>());
-        Window window = peers.get(metric.peer());
-        if (window == null) {
-            if (peers.isEmpty() && windows.size() >= bounds.names
+        Map<PeerId, Slot> peers = slots.getOrDefault(metric.name(), new HashMap<>());
+        Slot slot = peers.get(metric.peer());
+        if (slot == null) {
+            if (peers.isEmpty() && slots.size() >= bounds.names
                     || namesOfPeers.getOrDefault(metric.peer(), 0) >= bounds.namesOfAPeer) {
                 return false;
             }
             if (peers.size() >= bounds.peers) {
                 forgetOldest(peers);
             }
-            window = new Window();
-            peers.put(metric.peer(), window);
-            windows.put(metric.name(), peers);
+            slot = new Slot(metric);
+            bytes += bytes(metric);
+            peers.put(metric.peer(), slot);
+            slots.put(metric.name(), peers);
             namesOfPeers.merge(metric.peer(), 1, Integer::sum);
         }
-        bytes += window.add(metric);
+        bytes += bytes(metric) - bytes(slot.latest);
+        slot.latest = metric;
+        if (metric.valid()) {
+            slot.rounds = 0;
+        }
         usableByName.remove(metric.name());
         if (bytes > bounds.bytes) {
             shrink();
@@ -91,23 +92,19 @@ final class MetricStore {
         return true;
     }
 
-    /** Forgets what came before the latest metrics; if that is not enough, those that expired first, down to a half. */
+    /** Forgets the metrics that expired first, down to half of the bound. */
     private void shrink() {
-        windows.values().forEach(peers -> peers.values().forEach(window -> bytes -= window.keepLatest()));
-        if (bytes <= bounds.bytes / 2) {
-            return;
-        }
         List<Metric> eldestFirst = new ArrayList<>();
-        windows.values().forEach(peers -> peers.values().forEach(window -> eldestFirst.add(window.latest())));
+        slots.values().forEach(peers -> peers.values().forEach(slot -> eldestFirst.add(slot.latest)));
         eldestFirst.sort(Comparator.comparingLong(Metric::expireUnixNanos));
         for (Metric metric : eldestFirst) {
             if (bytes <= bounds.bytes / 2) {
                 return;
             }
-            Map<PeerId, Window> peers = windows.getOrDefault(metric.name(), Map.of());
+            Map<PeerId, Slot> peers = slots.getOrDefault(metric.name(), Map.of());
             forget(peers, metric.peer());
             if (peers.isEmpty()) {
-                windows.remove(metric.name());
+                slots.remove(metric.name());
             }
         }
     }
@@ -115,22 +112,22 @@ final class MetricStore {
     /** Forgets the metrics that are over for so long that nobody asks for them any more. */
     synchronized void forget(Instant now) {
         Instant before = now.minus(MEMORY);
-        for (Map<PeerId, Window> peers : windows.values()) {
+        for (Map<PeerId, Slot> peers : slots.values()) {
             for (PeerId peer : List.copyOf(peers.keySet())) {
-                Window window = peers.get(peer);
-                if (window != null && window.latest().isExpired(before)) {
+                Slot slot = peers.get(peer);
+                if (slot != null && slot.latest.isExpired(before)) {
                     forget(peers, peer);
                 }
             }
         }
-        windows.values().removeIf(Map::isEmpty);
+        slots.values().removeIf(Map::isEmpty);
     }
 
-    private void forget(Map<PeerId, Window> peers, PeerId peer) {
-        Window gone = peers.remove(peer);
+    private void forget(Map<PeerId, Slot> peers, PeerId peer) {
+        Slot gone = peers.remove(peer);
         if (gone != null) {
-            bytes -= gone.bytes();
-            usableByName.remove(gone.latest().name());
+            bytes -= bytes(gone.latest);
+            usableByName.remove(gone.latest.name());
             namesOfPeers.computeIfPresent(peer, (id, names) -> names > 1 ? names - 1 : null);
         }
     }
@@ -146,8 +143,8 @@ final class MetricStore {
         if (known != null && known.from <= nanos && nanos <= known.until) {
             return known.metrics;
         }
-        List<Metric> metrics = windows.getOrDefault(name, Map.of()).values().stream()
-                .map(Window::latest)
+        List<Metric> metrics = slots.getOrDefault(name, Map.of()).values().stream()
+                .map(slot -> slot.latest)
                 .filter(metric -> !metric.isDiscardable(now))
                 .sorted(Comparator.comparing(Metric::peer))
                 .toList();
@@ -160,31 +157,25 @@ final class MetricStore {
 
     /** A peer's latest metric of that name, expired ones too. */
     synchronized Optional<Metric> latest(String name, PeerId peer) {
-        return Optional.ofNullable(window(name, peer)).map(Window::latest);
-    }
-
-    /** Up to {@link #WINDOW} metrics of that name and peer, newest first. */
-    synchronized List<Metric> history(String name, PeerId peer) {
-        Window window = window(name, peer);
-        return window == null ? List.of() : List.copyOf(window.metrics);
+        return Optional.ofNullable(slots.getOrDefault(name, Map.of()).get(peer)).map(slot -> slot.latest);
     }
 
     /** All names ever added, sorted. */
     synchronized List<String> names() {
-        return List.copyOf(windows.keySet());
+        return List.copyOf(slots.keySet());
     }
 
     /** The latest metrics of all names and peers that may still be used. */
     synchronized List<Metric> usable(Instant now) {
         List<Metric> usable = new ArrayList<>();
-        windows.keySet().forEach(name -> usable.addAll(latest(name, now)));
+        slots.keySet().forEach(name -> usable.addAll(latest(name, now)));
         return usable;
     }
 
     /** The clock that all times here are of was set forward by so many nanoseconds, or back. */
     synchronized void shift(long nanos) {
         usableByName.clear();
-        windows.values().forEach(peers -> peers.values().forEach(window -> window.shift(nanos)));
+        slots.values().forEach(peers -> peers.values().forEach(slot -> slot.latest = slot.latest.shifted(nanos)));
     }
 
     /**
@@ -193,65 +184,29 @@ final class MetricStore {
      */
     synchronized List<Metric> expired(Instant now) {
         List<Metric> alerts = new ArrayList<>();
-        for (Map<PeerId, Window> peers : windows.values()) {
-            for (Window window : peers.values()) {
-                if (window.latest().isExpired(now) && window.report()) {
-                    alerts.add(window.latest());
+        for (Map<PeerId, Slot> peers : slots.values()) {
+            for (Slot slot : peers.values()) {
+                if (slot.latest.isExpired(now) && slot.report()) {
+                    alerts.add(slot.latest);
                 }
             }
         }
         return alerts;
     }
 
-    private @Nullable Window window(String name, PeerId peer) {
-        return windows.getOrDefault(name, Map.of()).get(peer);
-    }
-
-    private void forgetOldest(Map<PeerId, Window> peers) {
+    private void forgetOldest(Map<PeerId, Slot> peers) {
         peers.entrySet().stream()
-                .min(Comparator.comparingLong(entry -> entry.getValue().latest().expireUnixNanos()))
+                .min(Comparator.comparingLong(entry -> entry.getValue().latest.expireUnixNanos()))
                 .ifPresent(entry -> forget(peers, entry.getKey()));
     }
 
-    /** The last metrics of one name and peer, newest first; never empty once added to. */
-    private static final class Window {
-        private final ArrayDeque<Metric> metrics = new ArrayDeque<>(2);
+    /** The latest metric of one name and peer, and for how many rounds it has been expired. */
+    private static final class Slot {
+        private Metric latest;
         private int rounds;
 
-        /** Adds a metric; gives by how many bytes the window grew. */
-        long add(Metric metric) {
-            long growth = MetricStore.bytes(metric);
-            if (metrics.size() == WINDOW) {
-                growth -= MetricStore.bytes(metrics.removeLast());
-            }
-            metrics.addFirst(metric);
-            if (metric.valid()) {
-                rounds = 0;
-            }
-            return growth;
-        }
-
-        /** Forgets all but the latest; gives by how many bytes the window shrank. */
-        long keepLatest() {
-            long before = bytes();
-            Metric latest = metrics.getFirst();
-            metrics.clear();
-            metrics.add(latest);
-            return before - bytes();
-        }
-
-        long bytes() {
-            return metrics.stream().mapToLong(MetricStore::bytes).sum();
-        }
-
-        void shift(long nanos) {
-            List<Metric> all = List.copyOf(metrics);
-            metrics.clear();
-            all.forEach(metric -> metrics.addLast(metric.shifted(nanos)));
-        }
-
-        Metric latest() {
-            return metrics.getFirst();
+        Slot(Metric first) {
+            latest = first;
         }
 
         boolean report() {

@@ -57,13 +57,10 @@ class MetricStoreTest {
     }
 
     @Test
-    void theLast25OfAPeerAreKeptNewestFirst() {
+    void aMetricReplacesTheEarlierOneOfItsPeer() {
         IntStream.range(0, 40).forEach(i -> store.add(metric("ping", 1, i, true)));
 
-        List<Metric> history = store.history("ping", peer(1));
-        assertThat(history).hasSize(25);
-        assertThat(history.get(0)).isEqualTo(metric("ping", 1, 39, true));
-        assertThat(history.get(24)).isEqualTo(metric("ping", 1, 15, true));
+        assertThat(store.latest("ping", peer(1))).contains(metric("ping", 1, 39, true));
     }
 
     @Test
@@ -115,11 +112,10 @@ class MetricStoreTest {
     }
 
     @Test
-    void beyondTheBytesEarlierMetricsGoFirstAndThenThePeersThatExpireFirst() {
+    void replacedMetricsTakeNoBytesAndBeyondTheBytesThePeersThatExpireFirstGo() {
         MetricStore small = new MetricStore(new MetricStore.Bounds(100, 100, 1000, 10_000));
         IntStream.range(0, 100).forEach(i -> small.add(metric("ping", 1 + i % 2, 50 + i, true)));
         assertThat(small.latest("ping", START)).hasSize(2);
-        assertThat(small.history("ping", peer(1))).hasSizeLessThan(25);
 
         IntStream.range(1, 100).forEach(i -> small.add(metric("ping", i, 1000 + i, true)));
         assertThat(small.latest("ping", START)).hasSizeBetween(10, 40).last().isEqualTo(metric("ping", 99, 1099, true));

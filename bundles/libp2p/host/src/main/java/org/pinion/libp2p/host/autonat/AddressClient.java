@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -137,12 +136,7 @@ final class AddressClient implements StreamHandler {
     /** Serves {@link AddressServer#DIAL_BACK}: somebody shows a number. */
     @Override
     public void accept(Stream stream) {
-        Exchange exchange;
-        try {
-            exchange = new Exchange(stream, timers, NONCE_SECONDS);
-        } catch (RejectedExecutionException e) {
-            return;
-        }
+        Exchange exchange = new Exchange(stream, timers, NONCE_SECONDS);
         exchange.read()
                 .thenCompose(message -> {
                     CompletableFuture<Multiaddr> asked = shown.get(nonce(message));

@@ -16,17 +16,15 @@ package org.pinion.libp2p.host.autonat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.PeerCounts;
 import org.pinion.libp2p.api.PublicNetwork;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamHandler;
@@ -71,7 +69,7 @@ public final class AddressServer implements StreamHandler {
     private final SecureRandom random = new SecureRandom();
     private final Rates questions;
     private final Rates paid;
-    private final Set<PeerId> busy = new HashSet<>();
+    private final PeerCounts busy = new PeerCounts(1);
 
     public AddressServer(ScheduledExecutorService timers, DialBack dialBack, LongSupplier nanos) {
         this.timers = timers;
@@ -83,16 +81,8 @@ public final class AddressServer implements StreamHandler {
     @Override
     public void accept(Stream stream) {
         PeerId peer = stream.remotePeer();
-        Exchange exchange;
-        try {
-            exchange = new Exchange(stream, timers, STREAM_SECONDS);
-        } catch (RejectedExecutionException e) {
-            return;
-        }
-        boolean first;
-        synchronized (busy) {
-            first = busy.add(peer);
-        }
+        Exchange exchange = new Exchange(stream, timers, STREAM_SECONDS);
+        boolean first = busy.tryAcquire(peer);
         CompletableFuture<Answer> answer = first && questions.take(peer)
                 ? exchange.read()
                         .thenCompose(AddressMessage::understand)
@@ -101,9 +91,7 @@ public final class AddressServer implements StreamHandler {
         // before the answer leaves: who has it may ask again at once
         CompletableFuture<Answer> free = answer.whenComplete((done, error) -> {
             if (first) {
-                synchronized (busy) {
-                    busy.remove(peer);
-                }
+                busy.release(peer);
             }
         });
         free.thenCompose(done -> exchange.write(done.encode())).whenComplete((done, error) -> {
@@ -133,7 +121,7 @@ public final class AddressServer implements StreamHandler {
         Optional<InetAddress> seen = Addresses.isRelayed(stream.connection().remoteAddress())
                 ? Optional.empty()
                 : Addresses.ip(stream.connection().remoteAddress());
-        CompletableFuture<Void> allowed = CompletableFuture.completedFuture(null);
+        CompletableFuture<?> allowed = CompletableFuture.completedFuture(null);
         if (!seen.equals(Addresses.ip(address))) {
             if (!paid.take(peer)) {
                 return CompletableFuture.completedFuture(new Answer(Answer.REJECTED, 0, 0));
@@ -166,13 +154,7 @@ public final class AddressServer implements StreamHandler {
         });
     }
 
-    private CompletableFuture<Void> pause() {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        try {
-            timers.schedule(() -> over.complete(null), random.nextInt(MAX_PAUSE_MILLIS), TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            over.completeExceptionally(e);
-        }
-        return over;
+    private CompletableFuture<?> pause() {
+        return Exchange.after(timers, TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_PAUSE_MILLIS)), true);
     }
 }

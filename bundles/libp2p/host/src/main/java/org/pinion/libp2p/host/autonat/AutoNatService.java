@@ -15,14 +15,11 @@ package org.pinion.libp2p.host.autonat;
 
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,8 +28,10 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.MessageReader;
 import org.pinion.libp2p.api.MessageWriter;
+import org.pinion.libp2p.api.PeerCounts;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamHandler;
+import org.pinion.libp2p.host.exchange.Exchange;
 import org.pinion.libp2p.host.swarm.Addresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +66,7 @@ public final class AutoNatService implements StreamHandler {
     private final ScheduledExecutorService timers;
     private final DialBack dialBack;
     private final Rates dials;
-    private final Map<PeerId, Integer> streams = new HashMap<>();
+    private final PeerCounts streams = new PeerCounts(MAX_STREAMS_PER_PEER);
 
     public AutoNatService(ScheduledExecutorService timers, DialBack dialBack, LongSupplier nanos) {
         this.timers = timers;
@@ -78,12 +77,9 @@ public final class AutoNatService implements StreamHandler {
     @Override
     public void accept(Stream stream) {
         PeerId peer = stream.remotePeer();
-        synchronized (this) {
-            if (streams.getOrDefault(peer, 0) >= MAX_STREAMS_PER_PEER) {
-                stream.reset(Stream.RESET_RESOURCE_LIMIT);
-                return;
-            }
-            streams.merge(peer, 1, Integer::sum);
+        if (!streams.tryAcquire(peer)) {
+            stream.reset(Stream.RESET_RESOURCE_LIMIT);
+            return;
         }
         ScheduledFuture<?> limit =
                 timers.schedule(() -> stream.reset(Stream.RESET_NONE), STREAM_SECONDS, TimeUnit.SECONDS);
@@ -94,9 +90,7 @@ public final class AutoNatService implements StreamHandler {
                 .thenCompose(answer -> MessageWriter.write(stream, answer.encode()))
                 .whenComplete((done, error) -> {
                     limit.cancel(false);
-                    synchronized (this) {
-                        streams.computeIfPresent(peer, (key, n) -> n > 1 ? n - 1 : null);
-                    }
+                    streams.release(peer);
                     if (error == null) {
                         stream.close();
                     } else {
@@ -150,16 +144,11 @@ public final class AutoNatService implements StreamHandler {
     }
 
     private CompletableFuture<DialAnswer> dial(PeerId peer, List<Multiaddr> candidates) {
-        CompletableFuture<DialAnswer> answer = new CompletableFuture<>();
-        try {
-            timers.schedule(
-                    () -> answer.complete(DialAnswer.no(DialAnswer.DIAL_ERROR, "dial failed")),
-                    DIAL_SECONDS,
-                    TimeUnit.SECONDS);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(e);
+        CompletableFuture<DialAnswer> answer = Exchange.after(
+                timers, TimeUnit.SECONDS.toNanos(DIAL_SECONDS), DialAnswer.no(DialAnswer.DIAL_ERROR, "dial failed"));
+        if (!answer.isCompletedExceptionally()) {
+            dialBack.dial(peer, candidates).thenAccept(reached -> answer.complete(DialAnswer.reached(reached)));
         }
-        dialBack.dial(peer, candidates).thenAccept(reached -> answer.complete(DialAnswer.reached(reached)));
         return answer;
     }
 }

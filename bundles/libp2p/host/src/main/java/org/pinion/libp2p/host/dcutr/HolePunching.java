@@ -16,7 +16,6 @@ package org.pinion.libp2p.host.dcutr;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -155,21 +154,11 @@ public final class HolePunching implements StreamHandler, HostListener {
                 .thenCompose(message -> {
                     long thereAndBack = nanos.getAsLong() - start;
                     return understand(message, PunchMessage.CONNECT)
-                            .thenCompose(
-                                    answer -> exchange.write(new PunchMessage(PunchMessage.SYNC, List.of()).encode())
-                                            .thenCompose(done -> after(thereAndBack / 2, answer.addresses())));
+                            .thenCompose(answer -> exchange.write(
+                                            new PunchMessage(PunchMessage.SYNC, List.of()).encode())
+                                    .thenCompose(done -> Exchange.after(timers, thereAndBack / 2, answer.addresses())));
                 })
                 .whenComplete((addresses, error) -> exchange.end(error));
-    }
-
-    private CompletableFuture<List<Multiaddr>> after(long pauseNanos, List<Multiaddr> addresses) {
-        CompletableFuture<List<Multiaddr>> then = new CompletableFuture<>();
-        try {
-            timers.schedule(() -> then.complete(addresses), pauseNanos, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            then.completeExceptionally(e);
-        }
-        return then;
     }
 
     private static CompletableFuture<PunchMessage> understand(byte[] message, int type) {
@@ -186,12 +175,7 @@ public final class HolePunching implements StreamHandler, HostListener {
             stream.reset(Stream.RESET_NONE);
             return;
         }
-        Exchange exchange;
-        try {
-            exchange = new Exchange(stream, timers, STREAM_SECONDS);
-        } catch (RejectedExecutionException e) {
-            return;
-        }
+        Exchange exchange = new Exchange(stream, timers, STREAM_SECONDS);
         PeerId peer = stream.remotePeer();
         exchange.read()
                 .thenCompose(message -> understand(message, PunchMessage.CONNECT))

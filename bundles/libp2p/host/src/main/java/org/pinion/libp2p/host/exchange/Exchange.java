@@ -110,4 +110,15 @@ public final class Exchange {
         limit.cancel(false);
         return reader.leftover();
     }
+
+    /** Gives {@code value} after a pause, as a step of a chain of futures; fails if the host is closed. */
+    public static <T> CompletableFuture<T> after(ScheduledExecutorService timers, long pauseNanos, T value) {
+        CompletableFuture<T> then = new CompletableFuture<>();
+        try {
+            timers.schedule(() -> then.complete(value), pauseNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            then.completeExceptionally(e);
+        }
+        return then;
+    }
 }

@@ -18,15 +18,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -35,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Backoff;
+import org.pinion.common.ByteArrays;
 import org.pinion.ipld.dag.protobuf.PeerRecord;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -43,6 +41,7 @@ import org.pinion.libp2p.api.Connection;
 import org.pinion.libp2p.api.MessageReader;
 import org.pinion.libp2p.api.MessageWriter;
 import org.pinion.libp2p.api.NetworkException;
+import org.pinion.libp2p.api.PeerCounts;
 import org.pinion.libp2p.api.PeerInfo;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.host.swarm.Addresses;
@@ -106,7 +105,7 @@ public final class IdentifyService {
     private final ScheduledExecutorService timers;
     private final Runnable onPush;
     private final PushLimits pushLimits = new PushLimits(System::nanoTime);
-    private final Map<PeerId, Integer> questions = new HashMap<>();
+    private final PeerCounts questions = new PeerCounts(MAX_QUESTIONS_PER_PEER);
     private final AtomicBoolean pushScheduled = new AtomicBoolean();
     private volatile long lastPushNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(PUSH_PAUSE_MILLIS);
 
@@ -156,18 +155,11 @@ public final class IdentifyService {
     /** Serves {@link #PROTOCOL}. */
     public void answer(Stream stream) {
         PeerId peer = stream.remotePeer();
-        synchronized (questions) {
-            if (questions.getOrDefault(peer, 0) >= MAX_QUESTIONS_PER_PEER) {
-                stream.reset(Stream.RESET_RESOURCE_LIMIT);
-                return;
-            }
-            questions.merge(peer, 1, Integer::sum);
+        if (!questions.tryAcquire(peer)) {
+            stream.reset(Stream.RESET_RESOURCE_LIMIT);
+            return;
         }
-        send(stream).whenComplete((done, error) -> {
-            synchronized (questions) {
-                questions.computeIfPresent(peer, (key, n) -> n > 1 ? n - 1 : null);
-            }
-        });
+        send(stream).whenComplete((done, error) -> questions.release(peer));
     }
 
     /** Serves {@link #PUSH_PROTOCOL}. */
@@ -261,10 +253,7 @@ public final class IdentifyService {
         if (first.length + last.length > SPLIT_BYTES) {
             return List.of(first, last);
         }
-        byte[] both = new byte[first.length + last.length];
-        System.arraycopy(first, 0, both, 0, first.length);
-        System.arraycopy(last, 0, both, first.length, last.length);
-        return List.of(both);
+        return List.of(ByteArrays.concat(first, last));
     }
 
     private ScheduledFuture<?> limit(Stream stream) {
@@ -288,7 +277,7 @@ public final class IdentifyService {
     }
 
     private void notUnderstood(Stream stream, Throwable error, Runnable lost) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = NetworkException.unwrap(error);
         if (cause instanceof NetworkException) {
             LOG.debug("cannot identify {}: {}", stream.remotePeer(), cause.getMessage());
             lost.run();

@@ -14,13 +14,11 @@
 package org.pinion.libp2p.host.ping;
 
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.libp2p.api.PeerCounts;
 import org.pinion.libp2p.api.Stream;
 import org.pinion.libp2p.api.StreamHandler;
 
@@ -38,7 +36,7 @@ public final class PingService implements StreamHandler {
     private static final long IDLE_SECONDS = 10;
 
     private final ScheduledExecutorService timers;
-    private final Map<PeerId, Integer> streams = new HashMap<>();
+    private final PeerCounts streams = new PeerCounts(MAX_STREAMS_PER_PEER);
 
     public PingService(ScheduledExecutorService timers) {
         this.timers = timers;
@@ -46,12 +44,9 @@ public final class PingService implements StreamHandler {
 
     @Override
     public void accept(Stream stream) {
-        synchronized (this) {
-            if (streams.getOrDefault(stream.remotePeer(), 0) >= MAX_STREAMS_PER_PEER) {
-                stream.reset(Stream.RESET_RESOURCE_LIMIT);
-                return;
-            }
-            streams.merge(stream.remotePeer(), 1, Integer::sum);
+        if (!streams.tryAcquire(stream.remotePeer())) {
+            stream.reset(Stream.RESET_RESOURCE_LIMIT);
+            return;
         }
         echo(stream, ByteBuffer.allocate(PING_BYTES));
     }
@@ -92,9 +87,7 @@ public final class PingService implements StreamHandler {
     }
 
     private void finish(Stream stream) {
-        synchronized (this) {
-            streams.computeIfPresent(stream.remotePeer(), (peer, n) -> n > 1 ? n - 1 : null);
-        }
+        streams.release(stream.remotePeer());
         stream.close();
     }
 }

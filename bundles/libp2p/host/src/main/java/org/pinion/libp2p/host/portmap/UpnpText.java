@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
@@ -61,12 +62,8 @@ final class UpnpText {
         return Optional.ofNullable(found[0]);
     }
 
-    /** Hears of each element that has no others inside. */
-    private interface Leaves {
-        void leaf(String name, String text);
-    }
-
-    private static void read(String xml, Leaves leaves) throws IOException {
+    /** Passes the lower-case name and the text of each element to {@code leaves}. */
+    private static void read(String xml, BiConsumer<String, String> leaves) throws IOException {
         try {
             XMLStreamReader reader =
                     XML.createXMLStreamReader(new StringReader(xml.substring(Math.max(0, xml.indexOf('<')))));
@@ -76,7 +73,7 @@ final class UpnpText {
                     case XMLStreamConstants.START_ELEMENT -> text = "";
                     case XMLStreamConstants.CHARACTERS -> text = reader.getText();
                     case XMLStreamConstants.END_ELEMENT ->
-                        leaves.leaf(reader.getLocalName().toLowerCase(Locale.ROOT), text.strip());
+                        leaves.accept(reader.getLocalName().toLowerCase(Locale.ROOT), text.strip());
                     default -> {}
                 }
             }

@@ -18,13 +18,12 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.quic.QuicTokenHandler;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.pinion.common.Hmac;
 
 /**
  * Has new peers prove that their address is theirs while many are coming, because the sender of a UDP packet may be a lie:
@@ -43,15 +42,13 @@ final class AddressTokens implements QuicTokenHandler {
     private static final int MAX_ID_BYTES = 20;
     private static final long LIFE_NANOS = 10_000_000_000L;
 
-    private final SecretKeySpec key;
+    private final byte[] key = new byte[MAC_BYTES];
     private final BooleanSupplier busy;
     private final LongSupplier nanos;
 
     /** Asks for proofs while {@code busy} says so. */
     AddressTokens(SecureRandom random, BooleanSupplier busy, LongSupplier nanos) {
-        byte[] secret = new byte[MAC_BYTES];
-        random.nextBytes(secret);
-        this.key = new SecretKeySpec(secret, ALGORITHM);
+        random.nextBytes(key);
         this.busy = busy;
         this.nanos = nanos;
     }
@@ -88,17 +85,12 @@ final class AddressTokens implements QuicTokenHandler {
     }
 
     private byte[] mac(long time, InetSocketAddress address, byte[] id) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            mac.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                    .putLong(time)
-                    .putInt(address.getPort())
-                    .flip());
-            mac.update(address.getAddress().getAddress());
-            return mac.doFinal(id);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("the JDK lacks " + ALGORITHM, e);
-        }
+        Mac mac = Hmac.withKey(ALGORITHM, key);
+        mac.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(time)
+                .putInt(address.getPort())
+                .flip());
+        mac.update(address.getAddress().getAddress());
+        return mac.doFinal(id);
     }
 }

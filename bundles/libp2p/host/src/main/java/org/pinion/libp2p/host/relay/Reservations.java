@@ -18,16 +18,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.HostListener;
+import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.Registration;
 import org.pinion.libp2p.host.counts.Counts;
 import org.pinion.libp2p.host.swarm.Addresses;
@@ -201,9 +200,7 @@ public final class Reservations implements HostListener {
             }
             counts.asked(renewal, error == null);
             if (error != null) {
-                failed(
-                        place,
-                        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
+                failed(place, NetworkException.unwrap(error));
             } else {
                 granted(place, reserved);
             }
@@ -306,12 +303,11 @@ public final class Reservations implements HostListener {
     }
 
     private void askIfStill(Place place, int attempt) {
-        @Nullable Place current;
         synchronized (this) {
-            current = place.attempt == attempt ? place : null;
+            if (place.attempt != attempt) {
+                return;
+            }
         }
-        if (current != null) {
-            ask(current);
-        }
+        ask(place);
     }
 }

@@ -18,7 +18,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Enumeration;
@@ -31,6 +30,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.Protocol;
+import org.pinion.libp2p.api.PublicNetwork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -189,15 +189,7 @@ public final class Addresses {
 
     /** The IP address inside a multiaddress; empty for names. */
     public static Optional<InetAddress> ip(Multiaddr address) {
-        Optional<String> text = address.value("ip4").or(() -> address.value("ip6"));
-        if (text.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(InetAddress.getByName(text.get()));
-        } catch (UnknownHostException e) {
-            return Optional.empty();
-        }
+        return PublicNetwork.ip(address);
     }
 
     /** True for an address of this machine only. */
@@ -214,19 +206,12 @@ public final class Addresses {
 
     /** True if the IP address of {@code address} is in a range. */
     public static boolean isInside(Multiaddr address, Multiaddr network) {
-        byte[] ip = ip(address).map(InetAddress::getAddress).orElse(new byte[0]);
         byte[] start = ip(network).orElseThrow().getAddress();
         int bits = Integer.parseInt(network.value(Protocol.IPCIDR).orElseThrow());
-        if (ip.length != start.length || bits > 8 * ip.length) {
-            return false;
-        }
-        for (int bit = 0; bit < bits; bit++) {
-            int mask = 0x80 >> (bit % 8);
-            if (((ip[bit / 8] ^ start[bit / 8]) & mask) != 0) {
-                return false;
-            }
-        }
-        return true;
+        return bits <= 8 * start.length
+                && ip(address)
+                        .filter(new PublicNetwork.Range(start, bits)::contains)
+                        .isPresent();
     }
 
     /** True for loopback, link-local and private ranges. */

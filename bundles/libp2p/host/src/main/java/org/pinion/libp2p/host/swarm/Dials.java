@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -46,7 +47,7 @@ import org.pinion.libp2p.api.NetworkException.Reason;
 import org.pinion.libp2p.host.swarm.Addresses.Target;
 
 /** All dials of a host: one at a time per peer, a bounded number at once, with back-off. Any thread. */
-public final class Dials implements PeerDial.Sockets {
+public final class Dials {
     /** Bytes that wait for the socket before streams stop to send, and before they go on. */
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(128 * 1024, 256 * 1024);
 
@@ -155,13 +156,13 @@ public final class Dials implements PeerDial.Sockets {
         ports = listening;
     }
 
-    @Override
-    public boolean allows(PeerId peer, Multiaddr address, InetAddress ip) {
+    /** Whether a socket may be opened. */
+    boolean allows(PeerId peer, Multiaddr address, InetAddress ip) {
         return gate.allows(peer, address, ip);
     }
 
-    @Override
-    public void tried(long nanos) {
+    /** An address is tried, so many nanoseconds after the dial of its peer began. */
+    void tried(long nanos) {
         owner.tried(nanos);
     }
 
@@ -234,8 +235,8 @@ public final class Dials implements PeerDial.Sockets {
                                         + (upgrader.quic().isPresent() ? " or QUIC" : "")));
     }
 
-    @Override
-    public boolean isDialable(Multiaddr address) {
+    /** Whether an address is of a transport that we have. */
+    boolean isDialable(Multiaddr address) {
         return DnsAddresses.isDnsAddress(address)
                 || Addresses.target(address).isPresent()
                 || (Addresses.quicTarget(address).isPresent() && upgrader.quic().isPresent())
@@ -326,40 +327,27 @@ public final class Dials implements PeerDial.Sockets {
                                 : new NetworkException(Reason.NO_ADDRESS, "none usable in " + addresses));
             }
         }
-        Punch.Sockets sockets = new Punch.Sockets() {
-            @Override
-            public CompletableFuture<MuxedConnection> overQuic(InetSocketAddress socket) {
-                return Dials.this.overQuic(socket, peer);
-            }
-
-            @Override
-            public ChannelFuture connect(InetSocketAddress socket) {
-                return Dials.this.connect(socket, true);
-            }
-
-            @Override
-            public CompletableFuture<MuxedConnection> upgrade(Channel channel, Multiaddr address) {
-                CompletableFuture<MuxedConnection> result = asDialer
-                        ? upgrader.outbound(channel, peer, address, timeout)
-                        : upgrader.inbound(channel, address, NO_DIALER);
-                channel.config().setAutoRead(true);
-                return result;
-            }
+        BiFunction<Channel, Multiaddr, CompletableFuture<MuxedConnection>> upgrade = (channel, address) -> {
+            CompletableFuture<MuxedConnection> result = asDialer
+                    ? upgrader.outbound(channel, peer, address, timeout)
+                    : upgrader.inbound(channel, address, NO_DIALER);
+            channel.config().setAutoRead(true);
+            return result;
         };
-        return new Punch(peer, sockets, group.next()).start(usable, timeout);
+        return new Punch(peer, this, upgrade, group.next()).start(usable, timeout);
     }
 
     private static NetworkException closedError() {
         return new NetworkException(Reason.CLOSED, "the host is closed");
     }
 
-    @Override
-    public boolean hasOwnPort(InetSocketAddress socket) {
+    /** True if a dial can leave from a port on which we listen. */
+    boolean hasOwnPort(InetSocketAddress socket) {
         return ports.towards(socket.getAddress()).isPresent();
     }
 
-    @Override
-    public ChannelFuture connect(InetSocketAddress socket, boolean fromOwnPort) {
+    /** Starts to connect, from such a port or any; the future of the channel fails if that does not work. */
+    ChannelFuture connect(InetSocketAddress socket, boolean fromOwnPort) {
         Optional<InetSocketAddress> own = fromOwnPort ? ports.towards(socket.getAddress()) : Optional.empty();
         if (own.isEmpty()) {
             return bootstrap.clone().channel(NioSocketChannel.class).connect(socket);
@@ -375,32 +363,31 @@ public final class Dials implements PeerDial.Sockets {
                 .connect(socket, own.get());
     }
 
-    @Override
-    public CompletableFuture<MuxedConnection> upgrade(
-            Channel channel, PeerId peer, Multiaddr address, boolean noiseFirst) {
+    /** Sets up a connected channel; see {@link Upgrader#outbound}. */
+    CompletableFuture<MuxedConnection> upgrade(Channel channel, PeerId peer, Multiaddr address, boolean noiseFirst) {
         CompletableFuture<MuxedConnection> result =
                 upgrader.outbound(channel, peer, address, limits.timeout(), noiseFirst);
         channel.config().setAutoRead(true);
         return result;
     }
 
-    @Override
-    public CompletableFuture<MuxedConnection> overQuic(InetSocketAddress socket, PeerId peer) {
+    /** Connects over QUIC, until the future is cancelled. */
+    CompletableFuture<MuxedConnection> overQuic(InetSocketAddress socket, PeerId peer) {
         return upgrader.quic().orElseThrow().dial(socket, peer);
     }
 
-    @Override
-    public CompletableFuture<List<Multiaddr>> expand(Multiaddr address) {
+    /** Finds the addresses behind a {@code /dnsaddr}. */
+    CompletableFuture<List<Multiaddr>> expand(Multiaddr address) {
         return resolver.expand(address);
     }
 
-    @Override
-    public CompletableFuture<List<InetSocketAddress>> resolve(Target target) {
+    /** Finds the sockets of a name. */
+    CompletableFuture<List<InetSocketAddress>> resolve(Target target) {
         return resolver.resolve(target);
     }
 
-    @Override
-    public CompletableFuture<MuxedConnection> overRelay(Multiaddr address, PeerId peer, boolean noiseFirst) {
+    /** Connects over a relay. */
+    CompletableFuture<MuxedConnection> overRelay(Multiaddr address, PeerId peer, boolean noiseFirst) {
         Multiaddr relay = Addresses.relay(address).orElseThrow();
         PeerId id = relay.peerId().orElseThrow();
         Multiaddr at = relay.withoutPeerId();

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,41 +44,6 @@ import org.pinion.libp2p.host.swarm.Addresses.Target;
  * Fields belong to {@code loop}.
  */
 final class PeerDial {
-    /** Opens sockets and makes them connections. */
-    interface Sockets {
-        /** True if a dial can leave from a port on which we listen. */
-        boolean hasOwnPort(InetSocketAddress socket);
-
-        /** Starts to connect, from such a port or any; the future of the channel fails if that does not work. */
-        ChannelFuture connect(InetSocketAddress socket, boolean fromOwnPort);
-
-        /** Sets up a connected channel; see {@link Upgrader#outbound}. */
-        CompletableFuture<MuxedConnection> upgrade(Channel channel, PeerId peer, Multiaddr address, boolean noiseFirst);
-
-        /** Connects over QUIC, until the future is cancelled. */
-        CompletableFuture<MuxedConnection> overQuic(InetSocketAddress socket, PeerId peer);
-
-        /** Whether an address is of a transport that we have. */
-        boolean isDialable(Multiaddr address);
-
-        /** Connects over a relay. */
-        CompletableFuture<MuxedConnection> overRelay(Multiaddr address, PeerId peer, boolean noiseFirst);
-
-        /** Whether a socket may be opened. */
-        default boolean allows(PeerId peer, Multiaddr address, InetAddress ip) {
-            return true;
-        }
-
-        /** An address is tried, so many nanoseconds after the dial of its peer began. */
-        default void tried(long nanos) {}
-
-        /** Finds the addresses behind a {@code /dnsaddr}. */
-        CompletableFuture<List<Multiaddr>> expand(Multiaddr address);
-
-        /** Finds the sockets of a name. */
-        CompletableFuture<List<InetSocketAddress>> resolve(Target target);
-    }
-
     private record Attempt(Multiaddr address, InetSocketAddress socket) {}
 
     private static final long HEAD_START_PRIVATE_MILLIS = 30;
@@ -91,7 +55,7 @@ final class PeerDial {
     private static final int MAX_ADDRESSES = 32;
 
     private final PeerId peer;
-    private final Sockets sockets;
+    private final Dials dials;
     private final BackOff backOff;
     private final EventExecutor loop;
     private final Deque<Multiaddr> untried;
@@ -117,11 +81,11 @@ final class PeerDial {
 
     private @Nullable ScheduledFuture<?> headStart;
 
-    PeerDial(PeerId peer, List<Multiaddr> addresses, Sockets sockets, BackOff backOff, EventExecutor loop) {
+    PeerDial(PeerId peer, List<Multiaddr> addresses, Dials dials, BackOff backOff, EventExecutor loop) {
         this.peer = peer;
         this.untried = new ArrayDeque<>(ranked(addresses));
         this.given = new HashSet<>(addresses);
-        this.sockets = sockets;
+        this.dials = dials;
         this.backOff = backOff;
         this.loop = loop;
     }
@@ -221,7 +185,7 @@ final class PeerDial {
             return;
         }
         running++;
-        sockets.resolve(target)
+        dials.resolve(target)
                 .whenComplete((found, error) -> loop.execute(() -> {
                     running--;
                     if (error != null) {
@@ -237,7 +201,7 @@ final class PeerDial {
     private void expand(Multiaddr address) {
         running++;
         Multiaddr ofPeer = address.withoutPeerId().withPeerId(peer);
-        sockets.expand(ofPeer)
+        dials.expand(ofPeer)
                 .whenComplete((found, error) -> loop.execute(() -> {
                     running--;
                     if (error != null) {
@@ -245,7 +209,7 @@ final class PeerDial {
                     } else {
                         expanded.add(address);
                         ranked(found).stream()
-                                .filter(each -> !DnsAddresses.isDnsAddress(each) && sockets.isDialable(each))
+                                .filter(each -> !DnsAddresses.isDnsAddress(each) && dials.isDialable(each))
                                 .limit(MAX_EXPANDED)
                                 .forEach(untried::add);
                         next();
@@ -256,8 +220,8 @@ final class PeerDial {
 
     private void dialOverRelay(Multiaddr address) {
         running++;
-        sockets.tried(System.nanoTime() - begunNanos);
-        sockets.overRelay(address, peer, noiseFirst)
+        dials.tried(System.nanoTime() - begunNanos);
+        dials.overRelay(address, peer, noiseFirst)
                 .whenComplete((connection, error) -> loop.execute(() -> {
                     running--;
                     if (connection != null) {
@@ -274,25 +238,25 @@ final class PeerDial {
 
     private void dial(Attempt attempt) {
         InetAddress ip = attempt.socket().getAddress();
-        if (!sockets.allows(peer, attempt.address().withoutPeerId(), ip)) {
+        if (!dials.allows(peer, attempt.address().withoutPeerId(), ip)) {
             failed(
                     attempt.address(),
                     new NetworkException(Reason.NO_ADDRESS, "not dialed, a stranger named " + ip.getHostAddress()));
             return;
         }
-        sockets.tried(System.nanoTime() - begunNanos);
+        dials.tried(System.nanoTime() - begunNanos);
         attempted.add(attempt.address());
         if (Addresses.quicTarget(attempt.address()).isPresent()) {
             connectOverQuic(attempt);
         } else {
-            connect(attempt, sockets.hasOwnPort(attempt.socket()));
+            connect(attempt, dials.hasOwnPort(attempt.socket()));
         }
         scheduleNext(Addresses.isPrivate(attempt.address()) ? HEAD_START_PRIVATE_MILLIS : HEAD_START_PUBLIC_MILLIS);
     }
 
     private void connectOverQuic(Attempt attempt) {
         running++;
-        CompletableFuture<MuxedConnection> dialing = sockets.overQuic(attempt.socket(), peer);
+        CompletableFuture<MuxedConnection> dialing = dials.overQuic(attempt.socket(), peer);
         handshakes.add(dialing);
         dialing.whenComplete((connection, error) -> loop.execute(() -> {
             handshakes.remove(dialing);
@@ -302,14 +266,14 @@ final class PeerDial {
 
     private void connect(Attempt attempt, boolean fromOwnPort) {
         running++;
-        ChannelFuture connecting = sockets.connect(attempt.socket(), fromOwnPort);
+        ChannelFuture connecting = dials.connect(attempt.socket(), fromOwnPort);
         Channel channel = connecting.channel();
         channels.add(channel);
         boolean withNoise = noiseFirst;
         connecting.addListener(done -> {
             if (done.isSuccess()) {
                 // on the loop of the channel, so that no byte is read before the handlers are there
-                sockets.upgrade(channel, peer, attempt.address(), withNoise)
+                dials.upgrade(channel, peer, attempt.address(), withNoise)
                         .whenComplete((connection, error) -> loop.execute(() -> {
                             channels.remove(channel);
                             onDone(attempt, fromOwnPort, connection, error);
@@ -372,7 +336,7 @@ final class PeerDial {
     }
 
     private static NetworkException describe(Throwable error) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = NetworkException.unwrap(error);
         if (cause instanceof NetworkException known) {
             return known;
         }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
@@ -34,31 +35,28 @@ import org.pinion.libp2p.api.NetworkException.Reason;
  * out there. Both ends are the ports on which the peers listen. All fields belong to one event loop.
  */
 final class Punch {
-    /** How one socket becomes a connection. */
-    interface Sockets {
-        /** Dials over QUIC from the port on which we listen, until it is cancelled. */
-        CompletableFuture<MuxedConnection> overQuic(InetSocketAddress socket);
-
-        /** Starts to connect from the port on which we listen. */
-        ChannelFuture connect(InetSocketAddress socket);
-
-        /** Sets up a connected channel; on its event loop, as the next thing there. */
-        CompletableFuture<MuxedConnection> upgrade(Channel channel, Multiaddr address);
-    }
-
     /** A router that answers "nobody is there" may let us in when the peer has dialed too. */
     private static final long AGAIN_MILLIS = 100;
 
     private final PeerId peer;
-    private final Sockets sockets;
+    private final Dials dials;
+
+    /** Sets up a connected channel; on its event loop, as the next thing there. */
+    private final BiFunction<Channel, Multiaddr, CompletableFuture<MuxedConnection>> upgrade;
+
     private final EventExecutor loop;
     private final CompletableFuture<MuxedConnection> result = new CompletableFuture<>();
     /** What ends the dial of an address that is under way. */
     private final Map<Multiaddr, Runnable> running = new HashMap<>();
 
-    Punch(PeerId peer, Sockets sockets, EventExecutor loop) {
+    Punch(
+            PeerId peer,
+            Dials dials,
+            BiFunction<Channel, Multiaddr, CompletableFuture<MuxedConnection>> upgrade,
+            EventExecutor loop) {
         this.peer = peer;
-        this.sockets = sockets;
+        this.dials = dials;
+        this.upgrade = upgrade;
         this.loop = loop;
     }
 
@@ -88,19 +86,19 @@ final class Punch {
 
     /** Both sides dial: what one sends opens its router for the other, and two connections do no harm. */
     private void dialQuic(Multiaddr address, InetSocketAddress socket) {
-        CompletableFuture<MuxedConnection> dialed = sockets.overQuic(socket);
+        CompletableFuture<MuxedConnection> dialed = dials.overQuic(socket, peer);
         running.put(address, () -> dialed.cancel(false));
         dialed.whenComplete((connection, error) -> loop.execute(() -> onDone(address, connection)));
     }
 
     private void dialTcp(Multiaddr address) {
         Addresses.Target target = Addresses.target(address).orElseThrow();
-        ChannelFuture connecting = sockets.connect(new InetSocketAddress(target.host(), target.port()));
+        ChannelFuture connecting = dials.connect(new InetSocketAddress(target.host(), target.port()), true);
         Channel channel = connecting.channel();
         running.put(address, channel::close);
         connecting.addListener(done -> {
             if (done.isSuccess()) {
-                sockets.upgrade(channel, address)
+                upgrade.apply(channel, address)
                         .whenComplete((connection, error) -> loop.execute(() -> onDone(address, connection)));
             } else {
                 loop.execute(() -> onDone(address, null));

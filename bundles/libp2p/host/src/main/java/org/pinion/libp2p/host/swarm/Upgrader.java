@@ -115,10 +115,6 @@ public final class Upgrader {
     /** Programs that only dial over TCP come without the classes behind this; they are loaded when it is started. */
     private volatile @Nullable QuicConnections quic;
 
-    public Upgrader(Settings settings, Events events) {
-        this(settings, events, new Keyring(settings.secret()));
-    }
-
     /** An upgrader whose network keys follow {@code keyring}. */
     public Upgrader(Settings settings, Events events, Keyring keyring) {
         this(settings, events, keyring, false);

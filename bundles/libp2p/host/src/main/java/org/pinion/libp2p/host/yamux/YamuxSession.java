@@ -322,10 +322,6 @@ public final class YamuxSession extends ChannelInboundHandlerAdapter implements 
         return budget;
     }
 
-    long nanoTime() {
-        return System.nanoTime();
-    }
-
     long roundTripNanos() {
         return keepAlive == null ? 0 : keepAlive.roundTripNanos();
     }

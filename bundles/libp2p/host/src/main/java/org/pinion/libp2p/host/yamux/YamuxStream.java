@@ -65,7 +65,7 @@ public final class YamuxStream implements RawStream {
     YamuxStream(YamuxSession session, int id) {
         this.session = session;
         this.id = id;
-        this.lastUpdateNanos = session.nanoTime();
+        this.lastUpdateNanos = System.nanoTime();
     }
 
     /** The stream id. */
@@ -368,7 +368,7 @@ public final class YamuxStream implements RawStream {
         if (remoteFin || failure != null || consumed < window / 2) {
             return;
         }
-        long now = session.nanoTime();
+        long now = System.nanoTime();
         long roundTrip = session.roundTripNanos();
         long growth = 0;
         if (roundTrip > 0

@@ -31,6 +31,7 @@ import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.SecureChannel;
 import org.pinion.libp2p.host.mux.RawStream;
+import org.pinion.libp2p.host.pnet.Keyring;
 import org.pinion.libp2p.host.yamux.ReceiveBudget;
 
 /** Dials of nobody in particular, with a resolver of the test's own. */
@@ -44,7 +45,7 @@ final class TestDials implements AutoCloseable {
         this.resolver = resolver;
         Upgrader.Settings settings = new Upgrader.Settings(
                 PrivateKey.generate(KeyType.ED25519), null, List.of(SecureChannel.NOISE), 16, ReceiveBudget.ofHeap());
-        this.upgrader = new Upgrader(settings, new NoEvents());
+        this.upgrader = new Upgrader(settings, new NoEvents(), new Keyring(settings.secret()));
         this.dials = new Dials(group, upgrader, resolver, new Dials.Limits(Duration.ofSeconds(10), 4));
     }
 
