@@ -20,8 +20,7 @@ import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Hasher;
-import org.pinion.ipld.multiformats.Hashes;
+import org.pinion.ipld.multiformats.Multihash;
 
 /**
  * The dag-cbor nodes that list links: one {@code {"0": link, "1": link, …}}, or one such node of nodes when there are too
@@ -75,8 +74,6 @@ final class LinkDag {
 
     private static Block node(List<Cid> links) {
         byte[] data = DagCbor.encodeLinks(links);
-        Hasher hasher = Hashes.byName("sha2-256");
-        hasher.update(data, 0, data.length);
-        return new Block(Cid.v1(Cid.DAG_CBOR, hasher.digest()), data);
+        return new Block(Cid.v1(Cid.DAG_CBOR, Multihash.sha256(data)), data);
     }
 }

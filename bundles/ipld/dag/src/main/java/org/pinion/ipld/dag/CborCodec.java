@@ -45,9 +45,7 @@ final class CborCodec implements BlockCodec {
 
     @Override
     public byte[] encode(@Nullable Object value) {
-        CborWriter out = new CborWriter(dag);
-        out.value(value, 0);
-        return out.toBytes();
+        return CborWriter.write(value, dag);
     }
 
     @Override

@@ -34,22 +34,18 @@ final class CborWriter {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final boolean dag;
 
-    CborWriter() {
-        this(true);
-    }
-
-    CborWriter(boolean dag) {
+    private CborWriter(boolean dag) {
         this.dag = dag;
     }
 
-    byte[] toBytes() {
-        return out.toByteArray();
+    static byte[] write(@Nullable Object value, boolean dag) {
+        CborWriter writer = new CborWriter(dag);
+        writer.value(value, 0);
+        return writer.out.toByteArray();
     }
 
-    void value(@Nullable Object value, int depth) {
-        if (depth > DagCbor.MAX_DEPTH) {
-            throw new IllegalArgumentException("value nested deeper than " + DagCbor.MAX_DEPTH);
-        }
+    private void value(@Nullable Object value, int depth) {
+        DataModel.checkDepth(depth);
         if (value == null) {
             out.write(0xf6);
         } else if (value instanceof Map<?, ?> map) {
@@ -91,15 +87,8 @@ final class CborWriter {
         }
     }
 
-    private static final class Field {
-        private final byte[] key;
-        private final @Nullable Object value;
-
-        Field(byte[] key, @Nullable Object value) {
-            this.key = key;
-            this.value = value;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
+    private record Field(byte[] key, @Nullable Object value) {}
 
     private void link(Cid cid) {
         if (!dag) {

@@ -43,9 +43,7 @@ public final class DagCbor {
      * @throws IllegalArgumentException if the value holds something that dag-cbor has no form for
      */
     public static byte[] encode(@Nullable Object value) {
-        CborWriter out = new CborWriter();
-        out.value(value, 0);
-        return out.toBytes();
+        return CborWriter.write(value, true);
     }
 
     /**

@@ -13,7 +13,6 @@
  */
 package org.pinion.ipld.multiformats;
 
-import java.nio.ByteBuffer;
 import org.bouncycastle.crypto.Digest;
 import org.bouncycastle.crypto.digests.Blake2bDigest;
 import org.bouncycastle.crypto.digests.Blake2sDigest;
@@ -22,64 +21,36 @@ import org.bouncycastle.crypto.digests.KeccakDigest;
 import org.bouncycastle.crypto.digests.SHAKEDigest;
 
 /**
- * A hash function that the JDK does not have. Only this class names BouncyCastle's digests: the first class that a program loads
+ * The hash functions that the JDK does not have. Only this class names BouncyCastle's digests: the first class that a program loads
  * from that signed jar costs it a fifth of a second, which commands that use the JDK's functions must not pay.
  */
-final class BouncyHasher implements Hasher {
-    private static final int COPY_BYTES = 8192;
+final class BouncyHasher {
+    private BouncyHasher() {}
 
-    private final long code;
-    private final Digest digest;
-
-    private BouncyHasher(long code, Digest digest) {
-        this.code = code;
-        this.digest = digest;
+    static byte[] keccak(int bits, byte[] data) {
+        return digest(new KeccakDigest(bits), data);
     }
 
-    static Hasher keccak(long code, int bits) {
-        return new BouncyHasher(code, new KeccakDigest(bits));
+    static byte[] shake(int bits, byte[] data) {
+        return digest(new SHAKEDigest(bits), data);
     }
 
-    static Hasher shake(long code, int bits) {
-        return new BouncyHasher(code, new SHAKEDigest(bits));
+    static byte[] blake3(int bits, byte[] data) {
+        return digest(new Blake3Digest(bits), data);
     }
 
-    static Hasher blake3(long code, int bits) {
-        return new BouncyHasher(code, new Blake3Digest(bits));
+    static byte[] blake2b(int bits, byte[] data) {
+        return digest(new Blake2bDigest(bits), data);
     }
 
-    static Hasher blake2b(long code, int bits) {
-        return new BouncyHasher(code, new Blake2bDigest(bits));
+    static byte[] blake2s(int bits, byte[] data) {
+        return digest(new Blake2sDigest(bits), data);
     }
 
-    static Hasher blake2s(long code, int bits) {
-        return new BouncyHasher(code, new Blake2sDigest(bits));
-    }
-
-    @Override
-    public void update(byte[] data, int offset, int length) {
-        digest.update(data, offset, length);
-    }
-
-    @Override
-    public void update(ByteBuffer data) {
-        if (data.hasArray()) {
-            digest.update(data.array(), data.arrayOffset() + data.position(), data.remaining());
-            data.position(data.limit());
-            return;
-        }
-        byte[] copy = new byte[Math.min(COPY_BYTES, data.remaining())];
-        while (data.hasRemaining()) {
-            int length = Math.min(copy.length, data.remaining());
-            data.get(copy, 0, length);
-            digest.update(copy, 0, length);
-        }
-    }
-
-    @Override
-    public Multihash digest() {
-        byte[] result = new byte[digest.getDigestSize()];
-        digest.doFinal(result, 0);
-        return Multihash.of(code, result);
+    private static byte[] digest(Digest function, byte[] data) {
+        byte[] result = new byte[function.getDigestSize()];
+        function.update(data, 0, data.length);
+        function.doFinal(result, 0);
+        return result;
     }
 }

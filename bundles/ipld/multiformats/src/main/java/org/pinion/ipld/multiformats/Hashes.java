@@ -14,14 +14,12 @@
 package org.pinion.ipld.multiformats;
 
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Hash functions by their multihash name or code. Names are those of the multicodec table and read in any case.
@@ -30,6 +28,9 @@ import java.util.function.Supplier;
 public final class Hashes {
     private static final long BLAKE3 = 0x1e;
     private static final int MAX_BLAKE3_BYTES = 128;
+
+    /** An identity "hash" travels inside every link, and the reference refuses longer ones. */
+    private static final int MAX_IDENTITY_BYTES = 128;
     /** What Kubo's nodes take beside BLAKE2 of 20 bytes and more. */
     private static final Set<Long> ACCEPTED = Set.of(
             Multihash.IDENTITY,
@@ -48,11 +49,11 @@ public final class Hashes {
             BLAKE3,
             0x56L);
 
-    private static final Map<String, Function> BY_NAME = new TreeMap<>();
+    private static final Map<String, Function> BY_NAME = new HashMap<>();
     private static final Map<Long, Function> BY_CODE = new HashMap<>();
 
     static {
-        add("identity", Multihash.IDENTITY, IdentityHasher::new);
+        add("identity", Multihash.IDENTITY, Hashes::identity);
         addJdk("md5", 0xd5, "MD5");
         addJdk("sha1", Multihash.SHA1, "SHA-1");
         addJdk("sha2-224", 0x1013, "SHA-224");
@@ -66,60 +67,37 @@ public final class Hashes {
         addJdk("sha3-384", 0x15, "SHA3-384");
         addJdk("sha3-512", 0x14, "SHA3-512");
         BY_NAME.put("sha3", byCodeOrThrow(0x14));
-        add("dbl-sha2-256", 0x56, () -> new JdkHasher(0x56, JdkHasher.digestOf("SHA-256"), true));
-        add("keccak-224", 0x1a, () -> BouncyHasher.keccak(0x1a, 224));
-        add("keccak-256", 0x1b, () -> BouncyHasher.keccak(0x1b, 256));
-        add("keccak-384", 0x1c, () -> BouncyHasher.keccak(0x1c, 384));
-        add("keccak-512", 0x1d, () -> BouncyHasher.keccak(0x1d, 512));
-        add("shake-128", 0x18, () -> BouncyHasher.shake(0x18, 128));
-        add("shake-256", 0x19, () -> BouncyHasher.shake(0x19, 256));
-        add("blake3", BLAKE3, () -> BouncyHasher.blake3(BLAKE3, 256));
+        add(
+                "dbl-sha2-256",
+                0x56,
+                data -> Multihash.sha256(Multihash.sha256(data).digest()).digest());
+        add("keccak-224", 0x1a, data -> BouncyHasher.keccak(224, data));
+        add("keccak-256", 0x1b, data -> BouncyHasher.keccak(256, data));
+        add("keccak-384", 0x1c, data -> BouncyHasher.keccak(384, data));
+        add("keccak-512", 0x1d, data -> BouncyHasher.keccak(512, data));
+        add("shake-128", 0x18, data -> BouncyHasher.shake(128, data));
+        add("shake-256", 0x19, data -> BouncyHasher.shake(256, data));
+        add("blake3", BLAKE3, data -> BouncyHasher.blake3(256, data));
         for (int bytes = 1; bytes <= 64; bytes++) {
             int bits = bytes * 8;
-            long code = 0xb200L + bytes;
-            add("blake2b-" + bits, code, () -> BouncyHasher.blake2b(code, bits));
+            add("blake2b-" + bits, 0xb200L + bytes, data -> BouncyHasher.blake2b(bits, data));
         }
         for (int bytes = 1; bytes <= 32; bytes++) {
             int bits = bytes * 8;
-            long code = 0xb240L + bytes;
-            add("blake2s-" + bits, code, () -> BouncyHasher.blake2s(code, bits));
+            add("blake2s-" + bits, 0xb240L + bytes, data -> BouncyHasher.blake2s(bits, data));
         }
     }
 
     private Hashes() {}
 
-    private record Function(String name, long code, Supplier<Hasher> hashers) {}
-
-    /**
-     * A new hasher.
-     *
-     * @throws IllegalArgumentException if the name is unknown
-     */
-    public static Hasher byName(String name) {
-        Function function = BY_NAME.get(name.toLowerCase(Locale.ROOT));
-        if (function == null) {
-            throw new IllegalArgumentException("hash function name not known: \"" + name + "\"");
-        }
-        return function.hashers().get();
-    }
-
-    /**
-     * A new hasher.
-     *
-     * @throws IllegalArgumentException if the code is unknown
-     */
-    public static Hasher byCode(long code) {
-        return byCodeOrThrow(code).hashers().get();
-    }
+    private record Function(String name, long code, UnaryOperator<byte[]> digest) {}
 
     /** The multihash of {@code data}. */
     public static Multihash sum(long code, byte[] data) {
         if (code == Multihash.SHA2_256) {
             return Multihash.sha256(data);
         }
-        Hasher hasher = byCode(code);
-        hasher.update(data);
-        return hasher.digest();
+        return Multihash.of(code, byCodeOrThrow(code).digest().apply(data));
     }
 
     /**
@@ -139,9 +117,7 @@ public final class Hashes {
         if (digestBytes > longest(code)) {
             throw new IllegalArgumentException("requested length was too large for digest");
         }
-        Hasher longer = BouncyHasher.blake3(BLAKE3, digestBytes * 8);
-        longer.update(data);
-        return longer.digest();
+        return Multihash.of(BLAKE3, BouncyHasher.blake3(digestBytes * 8, data));
     }
 
     /** Most bytes of a digest that is longer than the function's usual one; 0 = there is none. */
@@ -164,11 +140,6 @@ public final class Hashes {
         return Optional.ofNullable(BY_CODE.get(code)).map(Function::name);
     }
 
-    /** All names, in alphabetical order. */
-    public static Set<String> names() {
-        return Collections.unmodifiableSet(BY_NAME.keySet());
-    }
-
     private static Function byCodeOrThrow(long code) {
         Function function = BY_CODE.get(code);
         if (function == null) {
@@ -177,12 +148,20 @@ public final class Hashes {
         return function;
     }
 
-    private static void addJdk(String name, long code, String algorithm) {
-        add(name, code, () -> new JdkHasher(code, JdkHasher.digestOf(algorithm), false));
+    private static byte[] identity(byte[] data) {
+        if (data.length > MAX_IDENTITY_BYTES) {
+            throw new IllegalArgumentException("identity hash of " + data.length + " bytes, limit " + MAX_IDENTITY_BYTES
+                    + "; use another hash function");
+        }
+        return data;
     }
 
-    private static void add(String name, long code, Supplier<Hasher> hashers) {
-        Function function = new Function(name, code, hashers);
+    private static void addJdk(String name, long code, String algorithm) {
+        add(name, code, data -> Multihash.jdkDigest(algorithm).digest(data));
+    }
+
+    private static void add(String name, long code, UnaryOperator<byte[]> digest) {
+        Function function = new Function(name, code, digest);
         BY_NAME.put(name, function);
         BY_CODE.put(code, function);
     }

@@ -66,17 +66,13 @@ public final class Multibase {
      * @throws IllegalArgumentException if the prefix names no base, or the data is too long for a number base (8 KiB)
      */
     public static String encode(char prefix, byte[] data) {
-        return encode(prefix, data, 0, data.length);
-    }
-
-    static String encode(char prefix, byte[] data, int from, int to) {
         if (prefix == 0) {
-            return '\0' + new String(data, from, to - from, StandardCharsets.ISO_8859_1);
+            return '\0' + new String(data, StandardCharsets.ISO_8859_1);
         }
         BitBase bits = bitBase(prefix);
         return bits != null
-                ? bits.encode(prefix, data, from, to)
-                : numberBase(prefix).encode(prefix, data, from, to);
+                ? bits.encode(prefix, data, 0, data.length)
+                : numberBase(prefix).encode(prefix, data, 0, data.length);
     }
 
     /**

@@ -15,6 +15,7 @@ package org.pinion.ipld.multiformats;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /**
@@ -138,13 +139,21 @@ public final class Multihash implements Comparable<Multihash> {
         try {
             return (MessageDigest) Pristine.SHA_256.clone();
         } catch (CloneNotSupportedException ofAnotherProvider) {
-            return JdkHasher.digestOf("SHA-256");
+            return jdkDigest("SHA-256");
         }
     }
 
     /** Made at the first use: most commands hash nothing. */
     private static final class Pristine {
-        static final MessageDigest SHA_256 = JdkHasher.digestOf("SHA-256");
+        static final MessageDigest SHA_256 = jdkDigest("SHA-256");
+    }
+
+    static MessageDigest jdkDigest(String algorithm) {
+        try {
+            return MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this Java has no " + algorithm, e);
+        }
     }
 
     private static Multihash sha256(MessageDigest digest) {

@@ -19,13 +19,13 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.interfaces.RSAPrivateCrtKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.NoSuchElementException;
 import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 
 /** RSA keys of old clusters; public PKIX DER, private PKCS#1 DER, arithmetic by the JDK. */
@@ -111,20 +111,12 @@ final class Rsa {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
             generator.initialize(bits);
             KeyPair pair = generator.generateKeyPair();
-            RSAPrivateCrtKey key = (RSAPrivateCrtKey) pair.getPrivate();
-            byte[] pkcs1 = new RSAPrivateKey(
-                            key.getModulus(),
-                            key.getPublicExponent(),
-                            key.getPrivateExponent(),
-                            key.getPrimeP(),
-                            key.getPrimeQ(),
-                            key.getPrimeExponentP(),
-                            key.getPrimeExponentQ(),
-                            key.getCrtCoefficient())
-                    .getEncoded("DER");
+            java.security.PrivateKey key = pair.getPrivate();
+            byte[] pkcs1 =
+                    PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
             RSAPublicKey publicKey = (RSAPublicKey) pair.getPublic();
             return new JdkKeys.Private(pkcs1, publicKey(publicKey, publicKey.getEncoded()), key, SIGNATURE);
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException e) {
             throw new IllegalStateException("RSA key cannot be made", e);
         }
     }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,9 +38,9 @@ class HashesTest {
     @MethodSource("leaves")
     void hashesOfFilesAgreeWithKubo(JsonNode vector) {
         byte[] content = content(vector.get("seed").asText(), vector.get("size").asInt());
-        Hasher hasher = Hashes.byName(vector.get("hash").asText());
-        hasher.update(content);
-        assertThat(Cid.v1(Cid.RAW, hasher.digest()).toString())
+        long code = Hashes.code(vector.get("hash").asText()).orElseThrow();
+
+        assertThat(Cid.v1(Cid.RAW, Hashes.sum(code, content)).toString())
                 .isEqualTo(vector.get("cid").asText());
     }
 
@@ -72,41 +73,33 @@ class HashesTest {
     }
 
     @Test
-    void everyFunctionGivesTheSameForPiecesBuffersAndReuse() {
-        byte[] data = content("pieces", 10_000);
-        for (String name : Hashes.names()) {
-            byte[] input = name.equals("identity") ? Arrays.copyOf(data, 100) : data;
-            Hasher hasher = Hashes.byName(name);
-            hasher.update(input);
-            Multihash whole = hasher.digest();
+    void everyFunctionGivesAMultihashOfItsOwnCode() {
+        byte[] data = content("every", 100);
+        List<Long> codes = LongStream.range(0, 0x10000)
+                .filter(code -> Hashes.name(code).isPresent())
+                .boxed()
+                .toList();
 
-            hasher.update(input, 0, 33);
-            hasher.update(ByteBuffer.wrap(input, 33, 40));
-            ByteBuffer direct = ByteBuffer.allocateDirect(input.length - 73);
-            direct.put(input, 73, input.length - 73).flip();
-            hasher.update(direct);
-
-            assertThat(hasher.digest()).as(name).isEqualTo(whole);
-            assertThat(direct.hasRemaining()).isFalse();
-            assertThat(Hashes.code(name)).contains(whole.code());
+        assertThat(codes).hasSize(117);
+        for (long code : codes) {
+            assertThat(Hashes.sum(code, data).code()).isEqualTo(code);
+            assertThat(Hashes.sum(code, data).matches(data)).isTrue();
+            assertThat(Hashes.name(code).flatMap(Hashes::code)).contains(code);
         }
     }
 
     @Test
     void namesAreReadInAnyCaseAndUnknownOnesAreRefused() {
         assertThat(Hashes.code("SHA2-256")).contains(0x12L);
-        assertThatThrownBy(() -> Hashes.byName("sha9")).hasMessage("hash function name not known: \"sha9\"");
-        assertThatThrownBy(() -> Hashes.byCode(0x7777)).hasMessage("hash function code not known: 0x7777");
+        assertThat(Hashes.code("sha9")).isEmpty();
+        assertThatThrownBy(() -> Hashes.sum(0x7777, new byte[1])).hasMessage("hash function code not known: 0x7777");
         assertThat(Hashes.name(0x7777)).isEmpty();
     }
 
     @Test
     void identityHashIsBounded() {
-        Hasher hasher = Hashes.byName("identity");
-        hasher.update(new byte[128]);
-        assertThatThrownBy(() -> hasher.update(new byte[1])).hasMessageContaining("limit 128");
-        assertThatThrownBy(() -> Hashes.byName("identity").update(ByteBuffer.allocate(5000)))
-                .hasMessageContaining("limit 128");
+        assertThat(Hashes.sum(Multihash.IDENTITY, new byte[128]).digestSize()).isEqualTo(128);
+        assertThatThrownBy(() -> Hashes.sum(Multihash.IDENTITY, new byte[129])).hasMessageContaining("limit 128");
     }
 
     @Test

@@ -27,8 +27,10 @@ class HashesWithoutBouncyCastleTest {
         try (URLClassLoader alone = new URLClassLoader(ours, ClassLoader.getPlatformClassLoader())) {
             Class<?> hashes = alone.loadClass(Hashes.class.getName());
 
-            assertThat(hashes.getMethod("byName", String.class).invoke(null, "sha2-256"))
-                    .isNotNull();
+            for (long code : new long[] {Multihash.SHA2_256, Multihash.SHA2_512}) {
+                assertThat(hashes.getMethod("sum", long.class, byte[].class).invoke(null, code, new byte[1]))
+                        .isNotNull();
+            }
         }
     }
 }

@@ -41,8 +41,8 @@ public record ImportOptions(
         long hamtThresholdBytes,
         DirectoryLimits directories) {
     /** What {@code ipfs add} does without options; Kubo's profile {@code unixfs-v0-2015}. */
-    public static final ImportOptions DEFAULT =
-            new ImportOptions("size-262144", false, 0, "sha2-256", Layout.BALANCED, 0, 174, 256 << 10);
+    public static final ImportOptions DEFAULT = new ImportOptions(
+            "size-262144", false, 0, "sha2-256", Layout.BALANCED, 0, 174, 256 << 10, DirectoryLimits.DEFAULT);
 
     /** Kubo's profile {@code unixfs-v1-2025}. */
     public static final ImportOptions V1_2025 = new ImportOptions(
@@ -72,28 +72,6 @@ public record ImportOptions(
         check("inline limit", inlineLimitBytes, 0, MAX_INLINE_BYTES);
         check("links per node", maxLinks, 2, MAX_LINKS);
         check("HAMT threshold", hamtThresholdBytes, 0, 1 << 20);
-    }
-
-    /** Options with {@link DirectoryLimits#DEFAULT}. */
-    public ImportOptions(
-            String chunker,
-            boolean rawLeaves,
-            int cidVersion,
-            String hash,
-            Layout layout,
-            int inlineLimitBytes,
-            int maxLinks,
-            long hamtThresholdBytes) {
-        this(
-                chunker,
-                rawLeaves,
-                cidVersion,
-                hash,
-                layout,
-                inlineLimitBytes,
-                maxLinks,
-                hamtThresholdBytes,
-                DirectoryLimits.DEFAULT);
     }
 
     /**

@@ -13,25 +13,10 @@
  */
 package org.pinion.ipld.dag.unixfs;
 
-import java.util.Locale;
-
 /** How the leaves of a file are put together. */
 public enum Layout {
     /** All leaves at the same depth. */
     BALANCED,
     /** Leaves close to the root first, then ever deeper subtrees: good for reading in order. */
-    TRICKLE;
-
-    /**
-     * Parses the name in a request; empty means balanced.
-     *
-     * @throws IllegalArgumentException if it is another word
-     */
-    public static Layout parse(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "", "balanced" -> BALANCED;
-            case "trickle" -> TRICKLE;
-            default -> throw new IllegalArgumentException("layout parameter is invalid");
-        };
-    }
+    TRICKLE
 }

@@ -75,15 +75,7 @@ final class Leaves {
         }
         Chunk chunk = first.chunk();
         byte[] content = Arrays.copyOfRange(chunk.array(), chunk.offset(), chunk.offset() + chunk.length());
-        UnixFsNode message = new UnixFsNode(
-                UnixFsType.FILE,
-                content,
-                content.length,
-                List.of(),
-                UnixFsNode.ABSENT,
-                UnixFsNode.ABSENT,
-                attributes.mode(),
-                attributes.mtime());
+        UnixFsNode message = UnixFsNode.leaf(content).withAttributes(attributes);
         return writer.put(
                 Cid.DAG_PB,
                 DagPb.encode(new PbNode(List.of(), message.encode())),

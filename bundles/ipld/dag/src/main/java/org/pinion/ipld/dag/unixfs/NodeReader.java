@@ -45,16 +45,7 @@ final class NodeReader {
 
     static Node decode(Cid cid, byte[] encoded) throws IOException {
         if (cid.codec() == Cid.RAW) {
-            UnixFsNode message = new UnixFsNode(
-                    UnixFsType.FILE,
-                    encoded,
-                    encoded.length,
-                    List.of(),
-                    UnixFsNode.ABSENT,
-                    UnixFsNode.ABSENT,
-                    UnixFsNode.ABSENT,
-                    null);
-            return new Node(cid, message, List.of(), encoded.length);
+            return new Node(cid, UnixFsNode.leaf(encoded), List.of(), encoded.length);
         }
         PbNode node = dagPb(cid, encoded);
         byte[] data = node.data();

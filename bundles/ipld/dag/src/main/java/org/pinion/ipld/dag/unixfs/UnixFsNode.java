@@ -92,6 +92,11 @@ public record UnixFsNode(
         return of(UnixFsType.FILE, null, fileSize, blockSizes);
     }
 
+    /** A file whose content is all in this node. */
+    static UnixFsNode leaf(byte[] content) {
+        return of(UnixFsType.FILE, content, content.length, List.of());
+    }
+
     /** A plain directory. */
     public static UnixFsNode directory() {
         return of(UnixFsType.DIRECTORY, null, ABSENT, List.of());

@@ -174,7 +174,6 @@ class FileImporterTest {
         assertThatThrownBy(() -> DEFAULT.withCids(2, "sha2-256")).hasMessage("bad CID Version: unknown CID version: 2");
         assertThatThrownBy(() -> DEFAULT.withCids(0, "sha2-512")).hasMessage("invalid cid: invalid v0 prefix");
         assertThatThrownBy(() -> DEFAULT.withCids(1, "nohash")).hasMessageContaining("hash function name not known");
-        assertThatThrownBy(() -> Layout.parse("flat")).hasMessage("layout parameter is invalid");
     }
 
     @Test
