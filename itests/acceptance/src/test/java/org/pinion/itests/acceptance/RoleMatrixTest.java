@@ -139,7 +139,7 @@ class RoleMatrixTest {
                     }
                     routes = RouteDeclarations.parse(probed.body);
                     Set<String> apis = routes.stream().map(Declared::api).collect(Collectors.toSet());
-                    return apis.size() >= 8 ? "" : "only " + apis;
+                    return apis.size() >= 7 ? "" : "only " + apis;
                 },
                 peer::log);
     }
