@@ -49,6 +49,10 @@ import org.pinion.itests.testkit.contract.ScanResult;
  * run in order, and later ones need the earlier ones.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIfSystemProperty(
+        named = "pinion.long",
+        matches = "true",
+        disabledReason = "takes minutes: ./pinion test --long")
 class DamagedStoreTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -233,7 +237,6 @@ class DamagedStoreTest {
 
     @Test
     @Order(9)
-    @EnabledIfSystemProperty(named = "pinion.long", matches = "true", disabledReason = "./pinion test --long has it")
     void aRaftPeerWhoseStoreIsEmptyAfterSalvageGetsPinsAndContentFromTheOthers() throws Exception {
         try (RaftPeers peers = RaftPeers.of(
                         3,

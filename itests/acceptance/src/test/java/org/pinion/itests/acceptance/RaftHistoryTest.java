@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
@@ -38,6 +39,10 @@ import org.pinion.itests.testkit.TestPeer;
  * Whatever happens to three peers under Raft, what their clients saw of each pin is linearizable. The short form has each fault once;
  * the long form goes on with random ones, which {@code -Dpinion.seed=N} repeats.
  */
+@EnabledIfSystemProperty(
+        named = "pinion.long",
+        matches = "true",
+        disabledReason = "takes minutes: ./pinion test --long")
 class RaftHistoryTest {
     private static final boolean LONG = Boolean.getBoolean("pinion.long");
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,6 +55,10 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 /** Incremental and resumed uploads of ctl to three real peers. */
 @UsesSharedCluster(SharedClusters.Kind.CRDT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIfSystemProperty(
+        named = "pinion.long",
+        matches = "true",
+        disabledReason = "takes minutes: ./pinion test --long")
 class UploadsTest {
     private static final String WITH_ATTRIBUTES = "-w --cid-version 1 --inline --preserve-mode --preserve-mtime";
     private static final int MEGABYTE = 1 << 20;

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
@@ -31,6 +32,10 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A follower beside a Kubo that has pins of its own. */
+@EnabledIfSystemProperty(
+        named = "pinion.long",
+        matches = "true",
+        disabledReason = "takes minutes: ./pinion test --long")
 class FollowerKuboTest {
     private static final String PROGRAM = "ipfs-cluster-follow";
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
@@ -30,6 +31,10 @@ import org.pinion.itests.testkit.RunningNode;
 import org.pinion.itests.testkit.TestCluster;
 
 /** Reading at peers beside Kubo nodes that are not connected to each other, in a cluster with a peer of the reference. */
+@EnabledIfSystemProperty(
+        named = "pinion.long",
+        matches = "true",
+        disabledReason = "takes minutes: ./pinion test --long")
 class ReadingBesideKuboTest {
     @TempDir
     Path folder;
