@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Map;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.config.SectionValues;
-import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 
 /**
  * The section {@code ipfs_connector.ipfshttp}. Zero timeouts mean no limit.
@@ -52,18 +51,5 @@ record IpfsHttpSettings(
                 section.duration("repogc_timeout"),
                 section.number("informer_trigger_interval"),
                 section.flag("unpin_disable"));
-    }
-
-    /**
-     * Where the RPC API listens.
-     *
-     * @throws IllegalArgumentException if the address is neither TCP nor a unix socket
-     */
-    RpcEndpoint endpoint() {
-        try {
-            return RpcEndpoint.of(node);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("ipfshttp.node_multiaddress: " + e.getMessage(), e);
-        }
     }
 }

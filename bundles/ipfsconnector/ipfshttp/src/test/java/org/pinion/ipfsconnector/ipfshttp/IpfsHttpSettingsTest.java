@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.pinion.config.TestSection;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.spi.ipfsconnector.internal.RpcEndpoint;
 
@@ -69,10 +68,7 @@ class IpfsHttpSettingsTest {
                 .isEqualTo(new RpcEndpoint("kubo.example", 443, true, null));
         assertThat(RpcEndpoint.of(Multiaddr.parse("/dns6/kubo.example/tcp/443/tls/http")))
                 .hasToString("https://kubo.example:443");
-        assertThatThrownBy(() -> IpfsHttpSettings.of(TestSection.of(
-                                "ipfs_connector.ipfshttp", Map.of("node.multiaddress", "/ip4/127.0.0.1/udp/5001")))
-                        .endpoint())
-                .hasMessageContaining("node_multiaddress")
+        assertThatThrownBy(() -> RpcEndpoint.of(Multiaddr.parse("/ip4/127.0.0.1/udp/5001")))
                 .hasMessageContaining("/udp/5001");
     }
 }
