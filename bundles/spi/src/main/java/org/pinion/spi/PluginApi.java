@@ -21,13 +21,10 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a top-level type, with its nested types, as part of the plugin API. A type without this mark is Pinion's own: it is
- * exported for Pinion's bundles, and a plugin can use it but should not need to.
+ * exported for Pinion's bundles, and may change in any release.
  *
  * <p>Every interface of the plugin API also has one of OSGi's marks. A plugin may implement a {@code @ConsumerType}. Only Pinion
- * implements a {@code @ProviderType}, which can gain methods in any release. Pinion's own interfaces have these two marks too,
- * because bnd derives versions and import ranges from them.
- *
- * <p>The mark is kept in the source only, so adding it changes neither a class file nor the version of a package.
+ * implements a {@code @ProviderType}, which can gain methods in any release.
  */
 @PluginApi
 @Documented

@@ -14,7 +14,6 @@
 package org.pinion.buckets.api;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.access.Caller;
 
 /**
@@ -28,7 +27,6 @@ import org.pinion.spi.access.Caller;
  * <p>Thread-safe. Methods block, and throw {@link BucketException}, {@code UNAVAILABLE} without a majority of the members, or
  * {@code UNAUTHORIZED} if that majority knows that the caller's credential has ended.
  */
-@ProviderType
 public interface Buckets {
     /** This {@linkplain Caller#attributes attribute} limits a caller to some buckets, whose names are separated by commas. An entry {@code
      * BUCKET/PREFIX}, with the prefix encoded by {@link java.net.URLEncoder}, limits the caller to the keys that begin with it. Such a caller cannot change the

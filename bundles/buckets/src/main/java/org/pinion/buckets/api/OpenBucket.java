@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A bucket as one caller may use it. A change returns when a majority of the members has its records, and its content has the bucket's minimum
@@ -25,7 +24,6 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>For one thread. Methods block and fail as those of {@link Buckets} do. A key has 1 to 1,024 bytes of UTF-8, and no NUL.
  */
-@ProviderType
 public interface OpenBucket extends ReadableBucket {
     /** The limit of one {@linkplain #note note} in UTF-8. */
     int MAX_NOTE_BYTES = 32 << 10;

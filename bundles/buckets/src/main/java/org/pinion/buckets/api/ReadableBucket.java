@@ -14,10 +14,8 @@
 package org.pinion.buckets.api;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** The reads that a {@link PublicGrant} can open to anybody. For one thread. Methods block and fail as those of {@link Buckets} do. */
-@ProviderType
 public interface ReadableBucket {
 
     /** The bucket's settings when it was opened. */

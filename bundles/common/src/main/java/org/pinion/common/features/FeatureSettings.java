@@ -15,10 +15,8 @@ package org.pinion.common.features;
 
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** The service through which the shell records changes of features. A stock Karaf keeps its features itself, and has none. Any thread. */
-@ProviderType
 public interface FeatureSettings {
     /** What the running peer has chosen; never blocks. */
     FeatureChoice current();

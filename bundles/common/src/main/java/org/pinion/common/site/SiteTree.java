@@ -15,14 +15,12 @@ package org.pinion.common.site;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.unixfs.NoSuchEntryException;
 import org.pinion.ipld.dag.unixfs.UnixFsReader;
 import org.pinion.ipld.dag.unixfs.UnixFsStat;
 import org.pinion.ipld.multiformats.Cid;
 
 /** The reads of {@link SiteFiles}; an implementation may cache them. A block that cannot be read is an exception, never null. */
-@ConsumerType
 @FunctionalInterface
 public interface SiteTree {
     /** Reads the site's blocks. */

@@ -16,13 +16,11 @@ package org.pinion.spi.adder;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Hears of added entries, on the adder's thread; may block for back-pressure. */
 @FunctionalInterface
-@ConsumerType
 public interface AddOutput {
     /** One line of output. */
     void added(Added line) throws IOException;

@@ -17,11 +17,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.unixfs.FileAttributes;
 
 /** Files and folders to add, in order; a folder comes before what is in it. One thread. */
-@ConsumerType
 public interface AddSource {
     /** The next entry, or null at the end. The content of the one before is skipped if it was not read. */
     @Nullable

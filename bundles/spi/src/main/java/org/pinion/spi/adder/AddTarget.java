@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.adder;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Pin;
 
 /** Meters and pins the content of one add. Called on the adding thread; it may block, and fails the add by throwing. */
-@ConsumerType
 public interface AddTarget {
     /** A block of that many bytes is about to be stored. A block that occurs twice below one root is reported once. */
     void receive(int bytes);

@@ -14,14 +14,12 @@
 package org.pinion.spi.adder;
 
 import java.io.IOException;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
  * Adds files to the cluster: builds DAGs, sends blocks to the allocated peers, pins the root. Blocks; call it on a
  * worker thread.
  */
-@ProviderType
 public interface Adder {
     /**
      * Adds everything the source has, in its order.

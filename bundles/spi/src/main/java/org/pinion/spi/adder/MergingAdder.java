@@ -14,13 +14,11 @@
 package org.pinion.spi.adder;
 
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.internal.PinMerger;
 
 /** Adds like {@link Adder}, but pins each root through {@link PinMerger}. Blocks; call it on a worker thread. */
-@ProviderType
 public interface MergingAdder {
     /**
      * An adder for one request.

@@ -14,11 +14,9 @@
 package org.pinion.spi.adder;
 
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.cluster.internal.PinMerger;
 
 /** An optional ability of an {@link Adder}: it reports the options that adding content again has replaced. */
-@ProviderType
 public interface ReplacingAdder {
     /**
      * An adder for one request.

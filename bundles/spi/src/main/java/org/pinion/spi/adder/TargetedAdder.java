@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.adder;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /** Adds like {@link Adder}, but leaves the pinning to the caller. */
-@ProviderType
 public interface TargetedAdder {
     /** An adder for one request. */
     Adder addingTo(AddTarget target);

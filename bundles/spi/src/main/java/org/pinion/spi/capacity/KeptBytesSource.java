@@ -14,13 +14,11 @@
 package org.pinion.spi.capacity;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Registered as a service by everything that protects content from garbage collection although the pin set does not ask for it on this
  * peer. {@code ipfs kept} and {@code ipfs gc} list what all sources report. A source is called only then, so it needs no counters.
  */
-@ConsumerType
 @FunctionalInterface
 public interface KeptBytesSource {
     /**

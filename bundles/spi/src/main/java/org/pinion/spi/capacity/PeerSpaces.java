@@ -14,12 +14,10 @@
 package org.pinion.spi.capacity;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** The storage of each peer, from its metrics and this peer's reservations. Any thread; never blocks. */
-@ProviderType
 public interface PeerSpaces {
     /** The storage of a live peer; empty if it reports none. */
     Optional<PeerSpace> of(PeerId peer);

@@ -15,12 +15,10 @@ package org.pinion.spi.capacity;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /** An {@link org.pinion.spi.ipfsconnector.IpfsConnector} that also implements this can count the bytes of pins. Any thread; never blocks. */
-@ConsumerType
 public interface PinMeter {
     /**
      * Measures the {@link PinSize} of a pin in bytes, from the node's own blocks. It never fetches, and fails if a block is

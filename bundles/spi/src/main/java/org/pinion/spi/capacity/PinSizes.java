@@ -14,7 +14,6 @@
 package org.pinion.spi.capacity;
 
 import java.util.OptionalLong;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
@@ -23,7 +22,6 @@ import org.pinion.spi.flow.Cursor;
  * The sizes of pins as this peer knows them. A size is the bytes of one copy. It is measured by a holder and is not part of
  * the pin set, so it can be unknown for a while. Any thread; may block on the disk; never asks the network.
  */
-@ProviderType
 public interface PinSizes {
     /** The size of a pin in bytes. */
     OptionalLong size(Cid cid);

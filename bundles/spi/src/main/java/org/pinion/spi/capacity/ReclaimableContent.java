@@ -14,7 +14,6 @@
 package org.pinion.spi.capacity;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 
@@ -23,7 +22,6 @@ import org.pinion.spi.flow.Cursor;
  * the trash. Only the repair of a live pin may take its space. Any thread that holds no lock that an unpin needs. All methods but
  * {@link #advice} block on the disk, and throw {@link org.pinion.spi.ClusterException} while the datastore is unavailable.
  */
-@ConsumerType
 public interface ReclaimableContent {
     /**
      * Unpins the oldest content for a repair, and returns when it can be collected.

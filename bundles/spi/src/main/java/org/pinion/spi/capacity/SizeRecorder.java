@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.capacity;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 
 /** For the adder and the connectors, which count the bytes of a pin as they pass. Any thread. */
-@ProviderType
 public interface SizeRecorder {
     /** The limit for content that is being added. Never blocks. */
     SizeLimit limit();

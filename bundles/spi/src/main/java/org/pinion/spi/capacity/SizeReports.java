@@ -15,12 +15,10 @@ package org.pinion.spi.capacity;
 
 import java.util.Map;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Sizes and progress for lists and statuses. Any thread that may block. */
-@ProviderType
 public interface SizeReports {
     /** The size of a pin as this peer knows it. Never asks the network. */
     Optional<PinSize> sizeOf(Cid cid);

@@ -13,12 +13,10 @@
  */
 package org.pinion.spi.cluster;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.flow.Cursor;
 
 /** Removes a peer from the cluster without losing the content that it holds. Any thread. */
-@ProviderType
 public interface PeerRemoval {
     /**
      * Begins a removal; reading the cursor does the work and may block. A reachable peer is drained first: it stays a member

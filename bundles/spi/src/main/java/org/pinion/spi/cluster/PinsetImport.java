@@ -15,12 +15,10 @@ package org.pinion.spi.cluster;
 
 import java.io.InputStream;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.NotRestored;
 
 /** Puts saved pins back into the shared pin set while the peer runs, by agreement of the cluster. Any thread. */
-@ProviderType
 public interface PinsetImport {
     /**
      * Begins an import. Reading the cursor does the work: the whole text is read and checked before the first change. Each

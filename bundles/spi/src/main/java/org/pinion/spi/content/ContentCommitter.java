@@ -14,8 +14,6 @@
 package org.pinion.spi.content;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.owner.PinOwner;
@@ -29,7 +27,6 @@ import org.pinion.spi.owner.PinOwner;
  *
  * @spec bundles/cluster/pin-owners.md "A write"
  */
-@ProviderType
 public interface ContentCommitter {
     /**
      * Returns when the content has the owner's minimum of fsynced copies, and the owner is committed. It takes up to 30 minutes.
@@ -53,7 +50,6 @@ public interface ContentCommitter {
     }
 
     /** The records of one write. Its methods run on the writing thread, and may block. */
-    @ConsumerType
     interface NewOwner {
         /** The owner with its terms, as its source would list it now. The ID may change between two calls. */
         PinOwner describe();

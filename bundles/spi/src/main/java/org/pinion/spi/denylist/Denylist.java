@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.denylist;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.endpoint.internal.HttpStatusException;
@@ -24,7 +23,6 @@ import org.pinion.spi.endpoint.internal.HttpStatusException;
  *
  * @spec https://specs.ipfs.tech/compact-denylist-format/ Compact Denylist Format
  */
-@ProviderType
 public interface Denylist {
     /** How the message of every refusal ends. These are Kubo's words, which clients match. */
     String REFUSAL = "is blocked and cannot be provided";

@@ -17,8 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.http.Exchange;
 
 /**
@@ -36,14 +34,12 @@ import org.pinion.spi.http.Exchange;
  *
  * @param <T> the class that handles the requests
  */
-@ProviderType
 public interface Declaration<T> {
     /**
      * A {@link JsonHandler} that is a method of {@code T}.
      *
      * @param <T> the class that handles the requests
      */
-    @ConsumerType
     @FunctionalInterface
     interface JsonMethod<T> {
         /** See {@link JsonHandler#respond}. */
@@ -56,7 +52,6 @@ public interface Declaration<T> {
      *
      * @param <T> the class that handles the requests
      */
-    @ConsumerType
     @FunctionalInterface
     interface RawMethod<T> {
         /** See {@link org.pinion.spi.http.Route.Handler#handle}. */

@@ -15,7 +15,6 @@ package org.pinion.spi.ipfsnode;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
@@ -24,7 +23,6 @@ import org.pinion.spi.flow.Cursor;
  * The pins that applications have made on the node in this process, as opposed to the cluster's copies and its trash. The node has one pin
  * for a CID, which the connector's unpin leaves in place while it is local. Any thread; all methods but {@link #pin} block on the disk.
  */
-@ProviderType
 public interface LocalPins {
     /** Pins like {@link org.pinion.spi.ipfsconnector.IpfsConnector#pin}, and records the pin as local. */
     CompletableFuture<Void> pin(Pin pin);

@@ -14,13 +14,11 @@
 package org.pinion.spi.ipfsnode;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 
 /** The local blockstore of the node in this process. May block on the disk; any thread. */
-@ConsumerType
 public interface NodeBlocks {
     /** The local block, or null; never asks the network. */
     byte @Nullable [] get(Cid cid);

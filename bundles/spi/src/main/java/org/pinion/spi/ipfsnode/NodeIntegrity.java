@@ -15,7 +15,6 @@ package org.pinion.spi.ipfsnode;
 
 import java.io.IOException;
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
@@ -23,7 +22,6 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
  * A {@link NodeBlocks} that also implements this can verify its content. Damage that it finds is marked for repair from
  * other nodes. Any thread; blocks on the disk; never asks the network.
  */
-@ConsumerType
 public interface NodeIntegrity {
     /**
      * How a CID is pinned, whether or not its blocks are intact: {@code RECURSIVE}, {@code DIRECT} or {@code UNPINNED}.
@@ -43,7 +41,6 @@ public interface NodeIntegrity {
     void verifyPins(Report report) throws IOException;
 
     /** Receives results on the calling thread. An exception ends the verification. */
-    @ConsumerType
     interface Report {
         /** Called for every block of a pin, so that the caller can give up. */
         void progress();

@@ -14,7 +14,6 @@
 package org.pinion.spi.ipfsnode;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 
@@ -22,7 +21,6 @@ import org.pinion.spi.ipfsconnector.IpfsPinStatus;
  * What the node in this process knows about its pins without walking them. The results only inform, and must not decide a deletion.
  * Thread-safe; blocks on the disk; never asks the network.
  */
-@ProviderType
 public interface NodePinIndex {
     /** The totals of the pins that {@code IpfsConnector.pins} lists, which omits damaged ones; empty while they are being counted. */
     Optional<Totals> totals();

@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.ipfsnode;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** Names of the pins of the node in this process. Any thread; blocks on the disk. */
-@ConsumerType
 public interface NodePins {
     /** The name of a pin; empty if it has none, or there is no such pin. */
     String pinName(Cid root);

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -26,7 +25,6 @@ import org.pinion.ipld.multiformats.PeerId;
  * Reads through the node in this process, for a caller that decides whom the node asks and what it stores. Any thread. The
  * fetches do not look at the local blockstore, never block, and are withdrawn when their future is cancelled.
  */
-@ProviderType
 public interface NodeRetrieval {
     /**
      * Fetches a block by bitswap from the connected nodes of cluster members and from no other node, without storing it. Fails

@@ -19,13 +19,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** How the node in this process finds content and other nodes beyond its connections, and is found. Any thread. */
-@ConsumerType
 public interface NodeRouting {
     /**
      * Looks for nodes that are said to have something. Done when enough were found or nobody is left to ask, and failed

@@ -14,11 +14,9 @@
 package org.pinion.spi.ipfsnode;
 
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.Datastore;
 
 /** Verifies the blocks and pins of the embedded node while its peer is stopped; found by {@code ServiceLoader}. */
-@ConsumerType
 public interface OfflineBlockCheck {
     /**
      * Compares every block with its hash and checks that every pin has all its blocks. Continues after damage.

@@ -17,13 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.names.IpnsTransport;
 
 /** Opens IPFS nodes for programs that have no running peer. Found by {@code ServiceLoader}. Any thread. */
-@ProviderType
 public interface TemporaryNodes {
     /**
      * Opens a node that joins the network as the section says, but listens nowhere and stores no blocks.

@@ -15,11 +15,9 @@ package org.pinion.spi.names;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** The names that the cluster publishes, such as {@code blog}. Any thread; answers from memory, and never blocks. */
-@ProviderType
 public interface ClusterNames {
     /** What a name points to now; empty if the cluster has no such name, or its first version is not replicated yet. */
     Optional<Target> find(String name);

@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.names;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.Caller;
@@ -27,7 +26,6 @@ import org.pinion.spi.access.Caller;
  * <p>Failures are {@link org.pinion.spi.ClusterException}s: {@code NOT_FOUND} for an unknown name, and {@code BAD_REQUEST} for a
  * malformed path or an ambiguous name, whose candidates the message lists.
  */
-@ProviderType
 public interface ContentResolver {
     /**
      * Replaces the name of a pin, a site or an object by its CID, and returns an {@code /ipns/} path as it is. It reads blocks only to tell

@@ -14,14 +14,12 @@
 package org.pinion.spi.names;
 
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.path.IpfsPath;
 
 /**
  * An IPFS node that looks up DNSLinks with its own DNS settings, as Kubo does. Components use {@link NameResolver}
  * instead. Any thread; never blocks.
  */
-@ConsumerType
 public interface DnsLinkSource {
     /** Returns the value of a domain's DNSLink, which can be another name. Fails as {@link NameResolver} does. */
     CompletableFuture<IpfsPath> dnsLink(String domain);

@@ -14,7 +14,6 @@
 package org.pinion.spi.names;
 
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.PeerId;
 
@@ -23,7 +22,6 @@ import org.pinion.ipld.multiformats.PeerId;
  * the best record of each name across restarts and never returns an older one. Any thread; never blocks. The futures
  * fail with a {@link org.pinion.spi.ClusterException}.
  */
-@ProviderType
 public interface IpnsRouting {
     /**
      * Returns the best valid record of a name: from the {@link LocalNames} if it is one of them, else from the cache

@@ -14,7 +14,6 @@
 package org.pinion.spi.names;
 
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.PeerId;
 
@@ -23,7 +22,6 @@ import org.pinion.ipld.multiformats.PeerId;
  * IpnsRouting} instead. Any thread; never blocks. The futures end within two minutes, and fail with a {@link
  * org.pinion.spi.ClusterException}.
  */
-@ConsumerType
 public interface IpnsTransport {
     /**
      * Returns the best valid record that other nodes have. Fails with {@code NOT_FOUND} if those that answered have

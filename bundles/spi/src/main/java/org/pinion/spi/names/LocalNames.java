@@ -14,7 +14,6 @@
 package org.pinion.spi.names;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.ipns.IpnsRecord;
 import org.pinion.ipld.multiformats.PeerId;
 
@@ -22,7 +21,6 @@ import org.pinion.ipld.multiformats.PeerId;
  * A source of IPNS records that are known without any network. Register it as a service: {@link NameResolver} and
  * {@link IpnsRouting#get} ask every source before their cache, so a change takes effect at once.
  */
-@ConsumerType
 public interface LocalNames {
     /**
      * Returns the current record, or empty if the name is not one of this source's. An expired record is ignored. Called

@@ -14,7 +14,6 @@
 package org.pinion.spi.names;
 
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.path.IpfsPath;
 
 /**
@@ -26,7 +25,6 @@ import org.pinion.ipld.dag.path.IpfsPath;
  * UNAVAILABLE} if the network or DNS gave no answer, and {@code INTERNAL} for several DNSLinks, a value that is not a
  * path, a loop, or a chain of more than {@value #MAX_DEPTH} names.
  */
-@ProviderType
 public interface NameResolver {
     /** The maximum number of names in a chain, as in Kubo. */
     int MAX_DEPTH = 32;

@@ -16,7 +16,6 @@ package org.pinion.spi.names;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.access.Caller;
@@ -26,7 +25,6 @@ import org.pinion.spi.flow.Cursor;
  * Registered as a service, it makes {@code BUCKET/KEY} a {@linkplain ContentResolver reference} to content. Followers can read the pin set, so
  * these names are never in it. A bucket that the caller may not read is treated as if it did not exist. Any thread that may block.
  */
-@ConsumerType
 public interface ObjectNames {
 
     /** Marks a reference as the name of an object. */

@@ -16,14 +16,12 @@ package org.pinion.spi.names;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.path.IpfsPath;
 
 /**
  * Reads a small file from IPFS in a program that has no running peer, such as a follower that needs its template. Found
  * by {@code ServiceLoader}. Any thread; blocks.
  */
-@ProviderType
 public interface PathDownloader {
     /**
      * Resolves a path and returns the file at its end, with an IPFS node that runs only during the call.

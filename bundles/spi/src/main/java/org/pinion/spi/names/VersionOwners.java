@@ -15,11 +15,9 @@ package org.pinion.spi.names;
 
 import java.util.List;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** The kept versions of names that users have published, which count against their quotas. Any thread; never blocks. */
-@ProviderType
 @FunctionalInterface
 public interface VersionOwners {
     /** The CIDs by user. One that two names keep is listed twice. The result is unmodifiable. */

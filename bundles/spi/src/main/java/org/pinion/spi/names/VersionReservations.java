@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.names;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /** What publishes have reserved of their users' quotas. Any thread that may block on the disk. */
-@ProviderType
 @FunctionalInterface
 public interface VersionReservations {
     /**

@@ -14,13 +14,11 @@
 package org.pinion.spi.observations;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A part of this peer that keeps figures. Registered as a service; whoever shows metrics asks all of them, every few seconds.
  * Any thread.
  */
-@ConsumerType
 public interface FigureSource {
     /** The figures as they are now; they are kept, not counted: the size of the pin set does not matter. */
     List<Figure> figures();

@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.observations;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** Hears of every operation that ends. Registered as a service. Any thread. */
-@ConsumerType
 public interface OperationListener {
     /** Called on the thread that ended it: it must neither block nor fail. */
     void ended(Operation operation);

@@ -17,7 +17,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
 
@@ -26,7 +25,6 @@ import org.pinion.spi.PinOptions;
  * PinOwners#claim}. It registers only when it can read its records; while it is absent, its owners keep their pins. Any thread that may
  * block.
  */
-@ConsumerType
 public interface OwnerSource {
     /** A lower-case word, such as {@code request}. Constant. */
     String kind();

@@ -17,13 +17,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.exec.InlinePermit;
 
 /** What an {@link OwnerSource} calls to get and release pins. Threads and errors are those of {@link org.pinion.spi.cluster.Pinset}. */
-@ProviderType
 public interface PinOwners {
     /** Writes the pin for an owner whose record is durable. The write survives a concurrent removal. Completes with the shared pin. */
     CompletionStage<Pin> claim(Claim claim);

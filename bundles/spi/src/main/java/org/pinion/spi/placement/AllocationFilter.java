@@ -14,14 +14,12 @@
 package org.pinion.spi.placement;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * Registered as a service, it keeps new copies from a peer, for example from one that is draining or nearly full. The copies
  * that the peer has still count. Any thread; must not block, because it is called for every pin.
  */
-@ConsumerType
 @FunctionalInterface
 public interface AllocationFilter {
     /**

@@ -14,14 +14,12 @@
 package org.pinion.spi.placement;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Registered as a service, it proposes moves that no fault demands, such as those of a rebalance. The
  * {@link ReplicaController} asks it only on the controlling peer, and only for the capacity that repairs and drains leave. Calls
  * come one at a time, on a thread that may block briefly.
  */
-@ConsumerType
 public interface MoveSource {
     /** The reason that status and metrics give for its moves, such as {@code rebalance}. Constant. */
     String reason();

@@ -14,13 +14,11 @@
 package org.pinion.spi.placement;
 
 import java.time.Duration;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.PeerRemoval;
 
 /** Moves the pins of a peer that {@link PeerRemoval} removes. It works with and without cluster records. Any thread. */
-@ProviderType
 public interface PeerEvacuation {
     /**
      * Prepares the drain of a reachable peer, which is done when no pin depends on the peer. Closing it earlier cancels the
@@ -45,7 +43,6 @@ public interface PeerEvacuation {
     Job reallocate(PeerId peer, boolean gone, boolean drained);
 
     /** Work in bounded steps, so that the caller can report progress and stop. For one thread at a time. */
-    @ProviderType
     interface Job extends AutoCloseable {
         /**
          * Takes one step, and may block.

@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.placement;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /** The cluster's allocation, for bundles that move pins. Any thread; may wait for a component that is being replaced. */
-@ProviderType
 @FunctionalInterface
 public interface Placement {
     /** The peers with their current metrics and tags. Take a new view for each pass over the pin set. */

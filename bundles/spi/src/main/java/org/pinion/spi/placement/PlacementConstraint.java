@@ -14,11 +14,9 @@
 package org.pinion.spi.placement;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** The rules of a pin, evaluated against the tags of one moment. Not thread-safe. */
-@ConsumerType
 public interface PlacementConstraint {
     /** Permits every peer and does not spread. */
     PlacementConstraint NONE = peer -> Verdict.PERMITTED;

@@ -16,7 +16,6 @@ package org.pinion.spi.placement;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Function;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
@@ -25,7 +24,6 @@ import org.pinion.spi.PinOptions;
  * The rules that restrict where the copies of a pin may be: the default rules, and a pin's own in its metadata. While no such
  * service is registered, the cluster allocates no new copy of a pin that has rules. Any thread; never blocks.
  */
-@ConsumerType
 public interface PlacementRules {
     /** The start of the metadata keys that hold the rules of a pin. */
     String METADATA_PREFIX = "pinion.placement.";

@@ -16,7 +16,6 @@ package org.pinion.spi.placement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 
@@ -24,7 +23,6 @@ import org.pinion.spi.Pin;
  * Answers placement questions from the metrics of one moment, without I/O and fast enough for millions of pins. Only the
  * {@link AllocationFilter}s are asked anew on each call. Not thread-safe.
  */
-@ProviderType
 public interface PlacementView {
     /** The live peers that may hold pins and have the metrics that the allocator needs, before any filter; sorted. */
     List<PeerId> candidates();

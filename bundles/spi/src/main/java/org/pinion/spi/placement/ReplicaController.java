@@ -14,11 +14,9 @@
 package org.pinion.spi.placement;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Compares the wanted copies with the actual ones and schedules all moves. One peer controls at a time. Any thread; never blocks. */
-@ProviderType
 public interface ReplicaController {
     /** The controlling peer as this peer sees it; empty if no peer can control. */
     Optional<PeerId> controllingPeer();

@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -30,7 +29,6 @@ import org.pinion.spi.flow.Cursor;
  * targets first and the sources after them, so any peer can take the next step. Any thread that may block on the disk;
  * completions must not block.
  */
-@ProviderType
 public interface ReplicaMover {
     /** Asks peers for their copy of a pin. The stage never fails; peers that are offline or silent are {@code UNKNOWN}. */
     CompletionStage<CopySurvey> survey(Pin pin, Collection<PeerId> peers);

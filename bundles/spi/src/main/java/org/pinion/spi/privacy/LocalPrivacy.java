@@ -15,10 +15,8 @@ package org.pinion.spi.privacy;
 
 import java.io.IOException;
 import java.util.function.UnaryOperator;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** The privacy marks of this peer, which make it private whatever its settings say. Any thread. */
-@ProviderType
 public interface LocalPrivacy {
     /** The marks that apply now. Never blocks. */
     PrivacyMarks marks();

@@ -14,10 +14,8 @@
 package org.pinion.spi.privacy;
 
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Registered as a service by the bundle that keeps the buckets, so that the overview can show them. Any thread that may block. */
-@ProviderType
 @FunctionalInterface
 public interface PublicBuckets {
     /** The buckets that need no credential for some keys, by this peer's records. Each name has a text such as {@code read media/*}. */

@@ -16,12 +16,10 @@ package org.pinion.spi.query;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 
 /** The members of the cluster, with their names and what their latest pings announce. Any thread; never asks the network. */
-@ProviderType
 public interface PeerNames {
     /**
      * This peer, the peers that the consensus lists, and the members that are offline; sorted. It survives restarts. A follower is listed

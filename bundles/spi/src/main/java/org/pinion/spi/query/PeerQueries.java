@@ -16,7 +16,6 @@ package org.pinion.spi.query;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.flow.Cursor;
@@ -33,7 +32,6 @@ import org.pinion.spi.flow.Cursor;
  * handler, as with IPFS Cluster; {@code UNAVAILABLE} if it is unreachable, silent or does not trust this
  * peer.
  */
-@ProviderType
 public interface PeerQueries {
     /**
      * Streams the response. Opening and reading block. Closing the cursor cancels the request.

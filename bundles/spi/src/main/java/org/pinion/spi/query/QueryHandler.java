@@ -14,13 +14,11 @@
 package org.pinion.spi.query;
 
 import java.util.Map;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.flow.Cursor;
 
 /** Registered as a service, it answers the requests of {@link PeerQueries} that have its name. */
-@ConsumerType
 public interface QueryHandler {
     /** Lower-case words joined with dots, such as {@code scrub.status}. Constant. */
     String name();

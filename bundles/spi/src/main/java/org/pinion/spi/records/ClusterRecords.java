@@ -16,7 +16,6 @@ package org.pinion.spi.records;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.spi.flow.Cursor;
 
@@ -26,7 +25,6 @@ import org.pinion.spi.flow.Cursor;
  * Concurrent writes of one key converge on one of them, and a record is not atomic with the pin set. Any thread; reads are
  * local and may block on the disk; completions must not block.
  */
-@ConsumerType
 public interface ClusterRecords {
     /** The longest name of a table, which consists of lower-case letters, digits and dashes. */
     int MAX_TABLE_LENGTH = 64;

@@ -15,14 +15,12 @@ package org.pinion.spi.records;
 
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A bounded log of the records that were written or deleted on this peer, which a {@link ClusterRecords} may also implement. An entry is
  * written atomically with its change, and listeners are notified before the next write. Imports add no entries, so
  * a sequence number is valid only within the epoch of {@code PinChanges} in which it was read. Thread-safe; blocks on the disk.
  */
-@ProviderType
 public interface RecordChanges {
     /** The sequence number of the next change. */
     long nextChange();

@@ -14,7 +14,6 @@
 package org.pinion.spi.records;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Writes several {@link ClusterRecords} atomically, and reads them consistently. CRDT and Raft provide it. Any thread; nothing blocks, and
@@ -22,7 +21,6 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * @spec bundles/state/cluster-records.md "Commits"
  */
-@ProviderType
 public interface RecordCommits {
     /**
      * Applies a commit. No peer ever shows a part of it.

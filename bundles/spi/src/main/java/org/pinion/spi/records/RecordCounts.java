@@ -14,7 +14,6 @@
 package org.pinion.spi.records;
 
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The values of {@link RecordCounter}s, which a {@link ClusterRecords} may also implement. A count changes in the same atomic write as its row, so
@@ -23,7 +22,6 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Any thread; blocks on the disk. The first use of a counter on a peer counts the existing rows. A call that has counted a million
  * fails with {@code UNAVAILABLE}, and the next one continues.
  */
-@ProviderType
 public interface RecordCounts {
     /** The count of one group. */
     Count count(RecordCounter counter, String group);

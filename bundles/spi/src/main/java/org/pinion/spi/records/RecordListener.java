@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.records;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** Registered as a service, it is notified of changed records. Called on the consensus component's lane; must not block. */
-@ConsumerType
 @FunctionalInterface
 public interface RecordListener {
     /** A record was written or deleted by any peer, and the change is readable. A listener that was absent has to scan. */

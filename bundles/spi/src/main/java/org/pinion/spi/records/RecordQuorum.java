@@ -14,7 +14,6 @@
 package org.pinion.spi.records;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Gives the {@link ClusterRecords} read-after-write consistency among the peers. A writer calls {@link #replicate} before it acknowledges, and
@@ -23,7 +22,6 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>The stages fail with {@code UNAVAILABLE} within about 20 s if no majority responds. Concurrent callers share their requests. Any thread;
  * nothing blocks, and completions must not block.
  */
-@ProviderType
 public interface RecordQuorum {
     /** A read barrier. It completes when this peer has every change that a majority had stored before the call. */
     CompletionStage<Void> catchUp();

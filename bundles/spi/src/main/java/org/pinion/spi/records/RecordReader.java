@@ -14,11 +14,9 @@
 package org.pinion.spi.records;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.flow.Cursor;
 
 /** Reads cluster records. Any thread. Reads block on the disk or on other members, and fail with {@code UNAVAILABLE} if those do not respond. */
-@ProviderType
 public interface RecordReader {
     /** The value of a record. */
     Optional<byte[]> get(String table, String key);

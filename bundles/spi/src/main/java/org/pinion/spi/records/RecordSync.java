@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.records;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** The exchange of cluster records, under a consensus that is ready before it has met another peer. Any thread; never blocks. */
-@ProviderType
 public interface RecordSync {
     /** Whether this peer has stored, since its records opened, all records of a trusted peer that has itself joined. */
     boolean hasReceived();

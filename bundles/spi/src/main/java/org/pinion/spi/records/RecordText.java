@@ -15,14 +15,12 @@ package org.pinion.spi.records;
 
 import java.io.IOException;
 import java.io.InputStream;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.flow.Cursor;
 
 /**
  * Cluster records as exports and backups hold them: one JSON object a line, with {@code table}, {@code key} and the
  * {@code value} in base64. A service, and found by {@code ServiceLoader}. Any thread; blocks on its streams.
  */
-@ProviderType
 public interface RecordText {
     /** Appended to the name of a file with exported pins, it names the file with the records. */
     String FILE_SUFFIX = ".records";

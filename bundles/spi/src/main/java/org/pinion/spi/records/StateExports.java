@@ -14,7 +14,6 @@
 package org.pinion.spi.records;
 
 import java.util.function.Supplier;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 
@@ -22,7 +21,6 @@ import org.pinion.spi.flow.Cursor;
  * Reads all cluster records for an export, whatever their rows are. Any thread; blocks on the disk. The methods throw a
  * {@link org.pinion.spi.ClusterException} with {@code NOT_SUPPORTED} if the peer has no cluster records.
  */
-@ProviderType
 public interface StateExports {
     /** Why a request for the records is sensitive while {@link #hasUnsealedSecrets} holds. */
     String UNSEALED = "would reveal the secret of a webhook that is not sealed";

@@ -17,7 +17,6 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 
@@ -30,7 +29,6 @@ import org.pinion.spi.flow.Cursor;
  */
 public record StateSnapshot(Cursor<Pin> pins, Cursor<SavedRecord> records) implements AutoCloseable {
     /** Implemented by the {@link ClusterRecords} of CRDT and Raft. */
-    @ProviderType
     public interface Source {
         /**
          * Opens both cursors between two commits. Any thread; blocks until the running commit is written.

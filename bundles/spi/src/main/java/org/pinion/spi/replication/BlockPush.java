@@ -15,7 +15,6 @@ package org.pinion.spi.replication;
 
 import java.util.List;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 
@@ -25,7 +24,6 @@ import org.pinion.spi.ClusterException;
  *
  * @spec bundles/ipfsconnector/embedded/README.md "Block push"
  */
-@ProviderType
 public interface BlockPush {
 
     /** The peer ID of this IPFS node, to which tickets for its pushes must be bound. */

@@ -15,14 +15,12 @@ package org.pinion.spi.replication;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.Block;
 
 /**
  * The blocks of an add on their way to one IPFS node. Its progress and result are those of that node alone, whichever
  * route the blocks take. For one thread.
  */
-@ProviderType
 public interface PushStream {
 
     /** The bytes that each block counts in addition to its data, because small blocks cost memory and time too. */

@@ -16,7 +16,6 @@ package org.pinion.spi.rpc;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.flow.Cursor;
 
@@ -24,7 +23,6 @@ import org.pinion.spi.flow.Cursor;
  * Calls other peers. A call to this peer itself is an error: call the component. Failures of the other side are
  * {@link RpcException}.
  */
-@ConsumerType
 public interface RpcClient {
     /**
      * Calls a method. Completions may run on an event loop and must not block. Cancelling the future cancels the call.

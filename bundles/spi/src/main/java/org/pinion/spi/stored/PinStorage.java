@@ -15,14 +15,12 @@ package org.pinion.spi.stored;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
  * Decides whether a pin is stored, which it is when its minimum of complete, fsynced copies is on peers that count. Any thread;
  * completions must not block.
  */
-@ProviderType
 public interface PinStorage {
     /**
      * Follows the copies of a pin until the watch is closed. A CID that is not in the pin set has no copies, and has failed once

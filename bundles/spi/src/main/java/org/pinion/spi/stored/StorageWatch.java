@@ -15,10 +15,8 @@ package org.pinion.spi.stored;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Reports the progress of one pin. For one caller at a time, except {@link #close}. */
-@ProviderType
 public interface StorageWatch extends AutoCloseable {
     /**
      * The first call completes when the holders have been asked. Each later one completes when the status differs from the last one

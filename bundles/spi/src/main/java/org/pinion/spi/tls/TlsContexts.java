@@ -15,11 +15,9 @@ package org.pinion.spi.tls;
 
 import java.io.IOException;
 import javax.net.ssl.SSLContext;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.http.HttpSettings;
 
 /** Reads certificates for listeners other than those of the HTTP server. Any thread; blocks on the disk. */
-@ProviderType
 public interface TlsContexts {
     /**
      * A server's context with the certificate and key that the files hold now. Unchanged files are not read again.

@@ -15,7 +15,6 @@ package org.pinion.toolkit.claim;
 
 import java.util.Optional;
 import java.util.function.Function;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 
@@ -23,7 +22,6 @@ import org.pinion.spi.records.ClusterRecord;
  * Presents the records in a backup as claims, so that the ledger imports only those that can return. A <em>place</em> names the rows that are
  * imported or left out together, such as those of one key. Any thread; blocks.
  */
-@ConsumerType
 public interface BackupRules {
     /**
      * The claims that were current when the backup was made.

@@ -15,7 +15,6 @@ package org.pinion.toolkit.claim;
 
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.owner.OwnerSource;
@@ -24,7 +23,6 @@ import org.pinion.spi.owner.OwnerSource;
  * Registered as a service, it supplies the rules for one kind of claim. The ledger then registers the kind's {@link OwnerSource}, so the feature
  * must not. While either bundle is stopped, the claims keep their pins. Any thread; the first three methods never block.
  */
-@ConsumerType
 public interface ClaimKind {
     /** Constant. */
     Traits traits();

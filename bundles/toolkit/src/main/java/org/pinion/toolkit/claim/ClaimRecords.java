@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerSource;
@@ -31,7 +30,6 @@ import org.pinion.toolkit.table.TableRows;
  * and are pruned, and makes the commits. A <em>key</em> names the claims that are read together, such as one object or all versions of a name.
  * All results come from this peer's records. Any thread; methods may block on the disk unless they say otherwise.
  */
-@ConsumerType
 public interface ClaimRecords {
     /** The tables whose changes concern these claims. Constant; never blocks. */
     List<Source> sources();

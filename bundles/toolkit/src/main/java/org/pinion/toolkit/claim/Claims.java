@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerId;
@@ -29,7 +28,6 @@ import org.pinion.toolkit.table.Commit;
  *
  * @see ClaimKind
  */
-@ProviderType
 public interface Claims {
     /** The end of a claim is kept for the retention of the trash, and for this long at least. */
     Duration MIN_RETENTION = Duration.ofDays(30);

@@ -16,13 +16,11 @@ package org.pinion.toolkit.claim;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
 
 /** How the ended claims of a {@link ClaimKind} return. The ledger selects them, and the trash finds their content. Any thread; blocks. */
-@ConsumerType
 public interface UndoRules {
     /** Whether an ended claim can return, by this peer's records. */
     Standing standing(Claim ended);

@@ -14,10 +14,8 @@
 package org.pinion.toolkit.credential;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /** Registered as a service, it names what a bundle has issued, so that a revocation can say what ends with it. Any thread; blocks. */
-@ConsumerType
 @FunctionalInterface
 public interface CreatedCredentials {
     /** Names each valid credential whose {@link Creator#revocations} have a key, such as {@code webhook ci}. */

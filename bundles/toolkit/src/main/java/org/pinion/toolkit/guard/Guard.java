@@ -16,7 +16,6 @@ package org.pinion.toolkit.guard;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.internal.ByteQuotas;
 import org.pinion.spi.capacity.SizeLimit;
@@ -26,7 +25,6 @@ import org.pinion.spi.denylist.Denylist;
  * A service that may refuse a pin or a read. The peer remembers that it is in use, and refuses everything that its aspects cover
  * while it is absent. Any thread; only the methods that say so may block.
  */
-@ConsumerType
 public interface Guard {
     /** What a guard decides. */
     enum Aspect {

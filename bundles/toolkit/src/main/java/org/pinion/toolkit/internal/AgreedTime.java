@@ -15,10 +15,8 @@ package org.pinion.toolkit.internal;
 
 import java.time.Instant;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** The time on which the members agree, which one wrong clock neither advances nor delays. Any thread that may block on the disk. */
-@ProviderType
 public interface AgreedTime {
     /**
      * The median of this peer's clock and those of the members that it hears. While it hears none, their last measured offsets count.

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.toolkit.claim.Claim;
@@ -31,7 +30,6 @@ import org.pinion.toolkit.claim.UndoRules;
  * The ended claims in the ledger, for the trash. It knows nothing of their content, and authorizes nobody. Any thread; methods and cursors block.
  * Cursors hold no snapshot, so claims can be restored while one is read.
  */
-@ProviderType
 public interface ClaimHistory {
     /** The kinds whose claims can be restored, by name. Never blocks. */
     Map<String, ClaimKind.Traits> kinds();

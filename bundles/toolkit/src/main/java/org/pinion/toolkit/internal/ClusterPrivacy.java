@@ -14,11 +14,9 @@
 package org.pinion.toolkit.internal;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.privacy.Privacy;
 
 /** The privacy marks that the members share in the cluster records. Any thread; all methods but the first block. */
-@ProviderType
 public interface ClusterPrivacy {
     /** Who may get the content of the pin set: the strictest of what this peer and the records say. */
     Privacy ofContent();

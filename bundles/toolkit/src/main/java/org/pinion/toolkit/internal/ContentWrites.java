@@ -16,7 +16,6 @@ package org.pinion.toolkit.internal;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -26,7 +25,6 @@ import org.pinion.ipld.multiformats.PeerId;
  *
  * @spec bundles/cluster/pin-owners.md "A write"
  */
-@ProviderType
 public interface ContentWrites {
     /**
      * Stores a complete DAG through {@link CopyStore}, and returns as soon as the minimum of holders has fsynced it.
@@ -53,7 +51,6 @@ public interface ContentWrites {
     }
 
     /** Content that has its minimum of copies. Either {@link #end} or {@link #awaitCommit} must be called, once. */
-    @ProviderType
     interface Write {
         /** The peers for its pin, with the replacements of those that have failed. */
         List<PeerId> allocations();

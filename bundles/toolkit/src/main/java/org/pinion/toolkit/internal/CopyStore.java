@@ -15,7 +15,6 @@ package org.pinion.toolkit.internal;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
@@ -25,7 +24,6 @@ import org.pinion.ipld.multiformats.PeerId;
  *
  * @spec bundles/cluster/README.md "Receipts"
  */
-@ProviderType
 public interface CopyStore {
     /** The most data that one call of {@link #store} may have, in bytes. */
     int MAX_BYTES = 4 << 20;

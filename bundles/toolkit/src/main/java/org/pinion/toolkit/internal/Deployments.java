@@ -16,13 +16,11 @@ package org.pinion.toolkit.internal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The bundles, KAR files and feature files in this peer's folder {@code deploy/}. What is deployed through this service is such a file too, so
  * it runs again after a restart. Thread-safe; the changes block.
  */
-@ProviderType
 public interface Deployments {
     /** The state of each file, sorted by name. It never waits for the code of a plugin. */
     List<Deployment> list();

@@ -14,12 +14,10 @@
 package org.pinion.toolkit.internal;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.owner.PinOwner;
 
 /** The owners that have ended, and whose content the trash has to keep. Any thread; blocks on the disk. */
-@ProviderType
 public interface EndedOwners {
     /** One such owner of some content, among the kinds that are committed before their pin. Erased ones are left out. */
     Optional<PinOwner> find(Cid cid);

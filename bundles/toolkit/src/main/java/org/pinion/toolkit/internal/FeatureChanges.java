@@ -14,10 +14,8 @@
 package org.pinion.toolkit.internal;
 
 import java.util.concurrent.Callable;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Lets the shell and commands change Karaf's features in turn with the {@link Deployments}, and saves those of third parties. Thread-safe; blocks. */
-@ProviderType
 public interface FeatureChanges {
     /** Installs Karaf's KAR service and the handler of {@code wrap:} URLs, unless they run already. */
     void installDeployers() throws Exception;

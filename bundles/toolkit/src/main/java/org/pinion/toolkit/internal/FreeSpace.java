@@ -14,10 +14,8 @@
 package org.pinion.toolkit.internal;
 
 import java.util.OptionalLong;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** How much the cluster can still store, by the reports that this peer has. Any thread that may block. */
-@ProviderType
 public interface FreeSpace {
     /** The bytes of new content that fit at the default replication; empty if no peer reports its space. */
     OptionalLong usableBytes();

@@ -15,10 +15,8 @@ package org.pinion.toolkit.internal;
 
 import java.util.Set;
 import java.util.function.LongPredicate;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Which of this peer's bundles measure which metrics. Thread-safe; never blocks. */
-@ProviderType
 public interface InformerMetrics {
     /** The names in the latest readings of the informers of some bundles, which are chosen by the framework's numbers. */
     Set<String> measuredBy(LongPredicate bundleIds);

@@ -17,14 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * The sealing secrets behind {@link org.pinion.spi.access.internal.Sealer}, for the features that need to know which peers have them. It is
  * registered and blocks as that service does. A secret's ID reveals nothing about the secret.
  */
-@ProviderType
 public interface Keyring {
     /** What an operator does about members that do not exchange sealing secrets. */
     String REMEDY = "list your peers in consensus.crdt.trusted_peers instead of \"*\", or set the same"

@@ -16,11 +16,9 @@ package org.pinion.toolkit.internal;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** Ends share links for the commands that remove content which only links still keep. Any thread; blocks. */
-@ProviderType
 public interface LinkedContent {
 
     /**

@@ -15,7 +15,6 @@ package org.pinion.toolkit.internal;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
@@ -24,7 +23,6 @@ import org.pinion.ipld.multiformats.PeerId;
  *
  * @spec bundles/consensus/crdt/README.md "Removed peers"
  */
-@ProviderType
 public interface MemberAgreement {
     /**
      * Whether this peer has had time to learn who the members are, and every other one is online and

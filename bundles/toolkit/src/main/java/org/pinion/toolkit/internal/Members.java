@@ -13,11 +13,9 @@
  */
 package org.pinion.toolkit.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.exec.Cancellable;
 
 /** Serves the current {@link MembershipSnapshot}. Any thread; never asks the network. */
-@ProviderType
 public interface Members {
     /** The current snapshot. Read it once for each decision. */
     MembershipSnapshot snapshot();

@@ -14,11 +14,9 @@
 package org.pinion.toolkit.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Who the peers of the cluster are at one moment, as derived from the records, the settings and the pings. Immutable. */
-@ProviderType
 public interface MembershipSnapshot {
     /** All known peers, including this one, sorted by ID. */
     List<MemberState> peers();

@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -30,7 +29,6 @@ import org.pinion.toolkit.internal.CopyStore.Receipt;
  *
  * @spec bundles/cluster/README.md "Receipts"
  */
-@ProviderType
 public interface NodeReceipts {
     /** The most receipts that a node has at once. */
     int MAX_RECEIPTS = 65_536;

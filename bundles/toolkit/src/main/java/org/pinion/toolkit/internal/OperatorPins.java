@@ -14,12 +14,10 @@
 package org.pinion.toolkit.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.cluster.Pinset;
 
 /** Ends the operator's claim on a pin, where an unpin would end those of all owners. Threads and errors are those of {@link Pinset}. */
-@ProviderType
 public interface OperatorPins {
     /** Does nothing unless the operator's own pin has that name. The pin goes if it has no other owner. */
     CompletionStage<Boolean> release(Cid cid, String name);

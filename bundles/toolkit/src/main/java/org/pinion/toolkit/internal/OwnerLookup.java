@@ -14,14 +14,12 @@
 package org.pinion.toolkit.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.PinOwner;
 
 /** Finds the owners of a pin without asking another peer. Any thread that may block on the disk. */
-@ProviderType
 public interface OwnerLookup {
     /** The owners of a CID; there are none if it is not pinned. */
     Owners ownersOf(Cid cid);

@@ -15,11 +15,9 @@ package org.pinion.toolkit.internal;
 
 import java.util.Map;
 import java.util.function.Predicate;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** Registered as a service by a bundle that names content, so that searches find a pin by more than the one name that it shows. */
-@ConsumerType
 @FunctionalInterface
 public interface PinAliases {
     /** For each CID that has names which pass a test, one of them. Any thread that may block on the disk. */

@@ -15,7 +15,6 @@ package org.pinion.toolkit.internal;
 
 import java.util.List;
 import java.util.Set;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
@@ -26,7 +25,6 @@ import org.pinion.spi.names.VersionReservations;
  * The versions that {@code add --replace} keeps under the names of pins. A name belongs to a user, or to the operator, for whom the
  * user is empty. Any thread that may block on the disk.
  */
-@ProviderType
 public interface PinNames {
     /** The event for content that a name begins to keep. It has the fields {@code user}, {@code cid} and {@code pin}. */
     String ADDED = "version.added";

@@ -14,11 +14,9 @@
 package org.pinion.toolkit.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** Resolves the path of a pin as {@link org.pinion.spi.cluster.Pinset#pinPath} does, with its threads and errors. */
-@ProviderType
 @FunctionalInterface
 public interface PinPaths {
     /** The CID that a path leads to, unless a denylist blocks the path. */

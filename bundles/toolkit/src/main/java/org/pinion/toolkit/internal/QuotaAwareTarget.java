@@ -13,11 +13,9 @@
  */
 package org.pinion.toolkit.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.adder.AddTarget;
 
 /** A target of an add that needs to see every block only while a quota applies. For the add's thread. */
-@ConsumerType
 public interface QuotaAwareTarget extends AddTarget {
     /** If false, the add may leave out the subtrees that its holders have, and the holders measure its size. */
     boolean hasQuota();

@@ -13,7 +13,6 @@
  */
 package org.pinion.toolkit.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.consensus.internal.TrustRecord;
 
 /**
@@ -21,7 +20,6 @@ import org.pinion.spi.consensus.internal.TrustRecord;
  *
  * @spec bundles/consensus/crdt/README.md "Removed peers"
  */
-@ProviderType
 public interface RemovalState {
     /** The digest of a peer that is starting, or is still undoing the changes of a removed peer. It agrees with no other. */
     String PENDING = "pending";

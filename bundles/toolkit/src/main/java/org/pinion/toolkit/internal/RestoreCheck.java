@@ -16,12 +16,10 @@ package org.pinion.toolkit.internal;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 
 /** Registered as a service, it keeps an import of records into a running cluster from writing rows that would do harm. Any thread; blocks. */
-@ConsumerType
 public interface RestoreCheck {
     /** The tables whose rows it checks. Never blocks. */
     List<String> tables();

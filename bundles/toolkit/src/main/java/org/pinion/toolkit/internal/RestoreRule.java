@@ -14,7 +14,6 @@
 package org.pinion.toolkit.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 
@@ -22,7 +21,6 @@ import org.pinion.spi.records.ClusterRecord;
  * The part of a restore into a running cluster that only a table's own bundle can decide, because it depends on what the rows mean. That
  * bundle registers it as a service, and declares the table with {@code Table.restoredByItsBundle}. Any thread; may block on the disk.
  */
-@ConsumerType
 public interface RestoreRule {
     /** The name of the table. */
     String table();

@@ -15,12 +15,10 @@ package org.pinion.toolkit.internal;
 
 import java.util.List;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Provided by the trash: which peers still have content that is no longer pinned. Any thread; blocks while it asks all members. */
-@ProviderType
 public interface RetainedContent {
     /** Looks CIDs up in the trash of every member. */
     Copies find(List<Cid> cids);

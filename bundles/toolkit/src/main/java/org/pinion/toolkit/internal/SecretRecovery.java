@@ -14,12 +14,10 @@
 package org.pinion.toolkit.internal;
 
 import java.nio.file.Path;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
 
 /** Gives a peer the sealing secrets of a backup. A service. Any thread; blocks on the disk. */
-@ProviderType
 public interface SecretRecovery {
 
     /**
@@ -40,7 +38,6 @@ public interface SecretRecovery {
     record Plan(String warning, Runnable store) {}
 
     /** Found by {@code ServiceLoader}, for a peer that does not run. */
-    @ProviderType
     interface Offline {
         /** The recovery for the peer whose service.json is in a folder. */
         SecretRecovery of(Path peerFolder);

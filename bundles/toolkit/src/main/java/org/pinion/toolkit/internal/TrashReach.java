@@ -14,13 +14,11 @@
 package org.pinion.toolkit.internal;
 
 import java.time.Duration;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Tells the histories how far back the trash reaches on this peer's clock. The trash ages by uptime, so that is further than its retention after
  * downtime or a jump of the clock. Any thread; may block on the disk.
  */
-@ProviderType
 public interface TrashReach {
     /** The {@link #span} of the longest retention of any member, or of a minimum if that is longer. */
     Duration reach(Duration atLeast);

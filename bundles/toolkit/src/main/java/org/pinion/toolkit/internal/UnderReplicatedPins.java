@@ -15,7 +15,6 @@ package org.pinion.toolkit.internal;
 
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
@@ -24,7 +23,6 @@ import org.pinion.spi.flow.Cursor;
  * Lists the pins that are {@linkplain PinCopies#isUnderReplicated short of copies}, in the order of their CIDs. Thread-safe; asks other
  * peers and blocks. Fails with {@code FORBIDDEN} on a follower.
  */
-@ProviderType
 public interface UnderReplicatedPins {
     /** Those of the whole pin set, behind a CID or from the start if it is null. */
     Cursor<Pin> list(@Nullable Cid after);

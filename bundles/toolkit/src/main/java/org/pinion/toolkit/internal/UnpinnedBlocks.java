@@ -15,11 +15,9 @@ package org.pinion.toolkit.internal;
 
 import java.util.List;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** Provided by the embedded node: what keeps the blocks of content that it has not pinned. Any thread; blocks on the disk. */
-@ProviderType
 public interface UnpinnedBlocks {
     /**
      * For each root whose content would outlast a garbage collection, a clause that says why and what to do. Blocks below the root

@@ -13,13 +13,11 @@
  */
 package org.pinion.toolkit.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.json.model.content.BlockLookup;
 import org.pinion.json.model.content.FoundBlocks;
 import org.pinion.spi.access.Caller;
 
 /** Finds the blocks that an upload need not send. Any thread; blocks. */
-@ProviderType
 public interface UploadLookups {
     /** Asks the peers. Only a caller who may add content gets blocks protected. */
     FoundBlocks lookUp(Caller caller, BlockLookup request);

@@ -13,14 +13,12 @@
  */
 package org.pinion.toolkit.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.QuotaExceededException;
 import org.pinion.spi.flow.Cursor;
 
 /** What {@link PinNames} needs of the users' requests. Those of the pinning service are left alone. Any thread; blocks. */
-@ProviderType
 public interface UserPins {
     /** A user's own form of each request that has a name. */
     Cursor<Pin> named(String user, String name);

@@ -15,11 +15,9 @@ package org.pinion.toolkit.internal;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** What each user has in the trash, by the ended claims. It authorizes nobody. Any thread; blocks. */
-@ProviderType
 public interface UserTrash {
     /** The bytes of one copy, by this peer's records. It reads a counter and the latest changes, and waits for no other peer. */
     long bytesOf(String user);

@@ -16,7 +16,6 @@ package org.pinion.toolkit.internal;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.json.model.names.PublishProgress;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.access.Caller;
@@ -27,7 +26,6 @@ import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.flow.Cursor;
 
 /** Adds content as the new version of the caller's name. Any thread; blocks. */
-@ProviderType
 public interface VersionedAdder {
     /**
      * How the name changes.

@@ -16,7 +16,6 @@ package org.pinion.client.catalogue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.client.command.Option;
 
 /**
@@ -66,7 +65,6 @@ public record Command<C extends CommandRun>(
      *
      * @param <C> the runs that it needs
      */
-    @ConsumerType
     public interface Action<C extends CommandRun> {
         /** Runs with parsed words. */
         void run(C call) throws IOException;

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.client.ClusterClient;
 import org.pinion.client.JsonRenderer;
 import org.pinion.client.TextRenderer;
@@ -34,7 +33,6 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** One run of a command: its words, the cluster that it asks, where it prints to. For one thread. */
-@ConsumerType
 public abstract class CommandRun extends Invocation {
     private final ClusterClient client;
     private final Executor sender;

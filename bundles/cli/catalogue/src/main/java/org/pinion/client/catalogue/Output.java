@@ -13,10 +13,7 @@
  */
 package org.pinion.client.catalogue;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** Where a command prints to: a terminal, a file or a pipe. For one thread. */
-@ConsumerType
 public interface Output {
     /** Prints lines, which appear as they come. What others wrote in them cannot command a terminal. */
     void print(String text);

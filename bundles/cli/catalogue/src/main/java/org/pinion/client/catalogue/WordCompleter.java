@@ -16,7 +16,6 @@ package org.pinion.client.catalogue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.client.catalogue.Command.Argument;
 import org.pinion.client.command.Option;
 import org.pinion.client.command.Options;
@@ -30,7 +29,6 @@ import org.pinion.client.command.Options;
  */
 public record WordCompleter(List<Argument> arguments, List<Option> options, Values values) {
     /** Looks up the values of a source. May block for a bounded time. */
-    @ConsumerType
     public interface Values {
         /**
          * Returns some values that begin with a prefix, or none if the source is unavailable.

@@ -17,10 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Holds the calls of an engine while the consensus is swapped. Engines use it through an {@link EngineGate}. Any thread; never blocks. */
-@ProviderType
 public interface SwapGate {
     /** Whether writes are held now. */
     boolean isHolding();

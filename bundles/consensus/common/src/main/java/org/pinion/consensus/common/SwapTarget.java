@@ -16,7 +16,6 @@ package org.pinion.consensus.common;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.Datastore;
 
@@ -24,7 +23,6 @@ import org.pinion.spi.datastore.Datastore;
  * The stored state of an engine that does not run. Both engines share the rows of pins and records, so this is only their history.
  * Methods block, fail with a {@link org.pinion.spi.ClusterException}, and are called by one thread at a time.
  */
-@ConsumerType
 public interface SwapTarget {
     /** The engine's key in service.json. */
     String engine();
@@ -73,7 +71,6 @@ public interface SwapTarget {
     }
 
     /** A first state that follows the pin set until it is sealed. */
-    @ConsumerType
     interface Staging {
         /**
          * Takes a page of the pin set, in place of the pages that begin within its range.

@@ -15,10 +15,8 @@ package org.pinion.consensus.common;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /** A service of each component of an engine, through which a swap stops and starts it. Any thread. */
-@ConsumerType
 public interface SwappableEngine {
     /** The engine's key in service.json. */
     String engine();

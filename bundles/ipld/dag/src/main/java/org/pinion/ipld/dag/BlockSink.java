@@ -14,10 +14,8 @@
 package org.pinion.ipld.dag;
 
 import java.io.IOException;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /** Takes the blocks of a DAG while it is built. */
-@ConsumerType
 @FunctionalInterface
 public interface BlockSink {
     /**

@@ -14,11 +14,9 @@
 package org.pinion.ipld.dag;
 
 import java.io.IOException;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** Gives the blocks of a DAG while it is read. */
-@ConsumerType
 @FunctionalInterface
 public interface BlockSource {
     /**

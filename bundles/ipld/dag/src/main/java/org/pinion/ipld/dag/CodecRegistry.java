@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The codecs of this process: those that Kubo has, and those that bundles register as {@link BlockCodec} services.
@@ -56,7 +55,6 @@ public final class CodecRegistry {
     private CodecRegistry() {}
 
     /** Keeps a codec in the registry until it is closed. */
-    @ProviderType
     public interface Registration extends AutoCloseable {
         /** Removes the codec; a second call does nothing. */
         @Override

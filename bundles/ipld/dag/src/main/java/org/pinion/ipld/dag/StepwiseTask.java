@@ -18,13 +18,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Reading or writing that its caller can pause between blocks, so that it holds no thread while a client is slow. For one thread at a
  * time; a step blocks as its source of blocks does.
  */
-@ConsumerType
 @FunctionalInterface
 public interface StepwiseTask {
     /** Has nothing to do. */
@@ -42,7 +40,6 @@ public interface StepwiseTask {
     }
 
     /** Work that may fail with an {@link IOException}. */
-    @ConsumerType
     @FunctionalInterface
     interface Action {
         /** Does it. */
@@ -50,7 +47,6 @@ public interface StepwiseTask {
     }
 
     /** Begins a task. */
-    @ConsumerType
     @FunctionalInterface
     interface Factory {
         /** Returns the task before its first step. */

@@ -15,12 +15,10 @@ package org.pinion.libp2p.api;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Fetches blocks from connected peers, and gives them ours. Any thread. */
-@ProviderType
 public interface BlockExchange extends AutoCloseable {
     /**
      * Asks peers for a block; its bytes were checked against the CID. It is not put into the blockstore: the caller

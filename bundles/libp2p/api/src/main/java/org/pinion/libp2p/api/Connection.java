@@ -15,12 +15,10 @@ package org.pinion.libp2p.api;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** An authenticated, encrypted connection to one peer that carries many streams. Any thread. */
-@ProviderType
 public interface Connection {
     /** The peer at the other end; proved by its key. */
     PeerId remotePeer();

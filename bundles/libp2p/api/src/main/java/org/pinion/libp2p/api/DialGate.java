@@ -14,12 +14,10 @@
 package org.pinion.libp2p.api;
 
 import java.net.InetAddress;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Says which machines a host may dial. Called on event loops, before each socket is opened: must not block. */
-@ConsumerType
 @FunctionalInterface
 public interface DialGate {
     /**

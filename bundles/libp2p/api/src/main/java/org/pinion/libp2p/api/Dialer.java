@@ -18,12 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Connections and streams to other peers. Any thread; completions run on an event loop. */
-@ProviderType
 public interface Dialer {
     /**
      * Gives the open connection to a peer, or dials it: the given addresses together with those of the peerstore, all

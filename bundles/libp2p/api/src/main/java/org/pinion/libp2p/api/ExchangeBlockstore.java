@@ -16,11 +16,9 @@ package org.pinion.libp2p.api;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 
 /** The blocks that an exchange gives to others. Called on worker threads; may block. */
-@ConsumerType
 public interface ExchangeBlockstore {
     /** The bytes of a block; they are not changed by the exchange. */
     Optional<byte[]> get(Cid cid) throws IOException;

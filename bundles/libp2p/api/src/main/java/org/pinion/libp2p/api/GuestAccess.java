@@ -15,7 +15,6 @@ package org.pinion.libp2p.api;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
@@ -26,7 +25,6 @@ import org.pinion.ipld.multiformats.PeerId;
  *
  * @spec bundles/invitations/README.md "Guest connections"
  */
-@ProviderType
 public interface GuestAccess {
     /**
      * Accepts guests that have {@code key}, and serves them {@code protocol} and nothing else, until the result is closed.

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
@@ -33,7 +32,6 @@ import org.pinion.ipld.multiformats.PeerId;
  * One libp2p peer: an identity, listeners, connections and protocol handlers. Opened by {@link HostFactory}. Any
  * thread. Whoever opens a host closes the protocols on it first, then the host.
  */
-@ProviderType
 public interface Host extends Identity, Dialer, AutoCloseable {
     /** Addresses the sockets are bound to, with real ports, without {@code /p2p}; may hold wildcards. */
     List<Multiaddr> listenAddresses();

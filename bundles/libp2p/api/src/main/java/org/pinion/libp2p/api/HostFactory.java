@@ -14,10 +14,8 @@
 package org.pinion.libp2p.api;
 
 import java.io.IOException;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens hosts. An OSGi service, and found by {@link java.util.ServiceLoader} on a plain class path. Any thread. */
-@ProviderType
 @FunctionalInterface
 public interface HostFactory {
     /**

@@ -13,12 +13,10 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Hears about peers. Called on event loops, for one peer in order: must not block. */
-@ConsumerType
 public interface HostListener {
     /** The first connection to a peer is up. */
     default void peerConnected(PeerId peer) {}

@@ -13,12 +13,10 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PublicKey;
 
 /** Who a host is. Any thread. */
-@ProviderType
 public interface Identity {
     /** The peer id that {@link #publicKey()} hashes to. */
     PeerId id();

@@ -14,10 +14,8 @@
 package org.pinion.libp2p.api;
 
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Finds peers on the local network without knowing an address of any. An OSGi service. Any thread. */
-@ProviderType
 @FunctionalInterface
 public interface LocalDiscoveries {
     /**

@@ -13,10 +13,7 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** Decides about messages whose signature is good. Called on an event loop: must be quick and not block. */
-@ConsumerType
 @FunctionalInterface
 public interface MessageValidator {
     /** What happens with a message. */

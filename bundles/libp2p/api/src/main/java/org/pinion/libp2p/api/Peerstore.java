@@ -18,12 +18,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Addresses and protocols of other peers, in memory and bounded. Any thread. */
-@ProviderType
 public interface Peerstore {
     /** Time to live of addresses that never expire. */
     Duration PERMANENT = Duration.ofDays(36_500);

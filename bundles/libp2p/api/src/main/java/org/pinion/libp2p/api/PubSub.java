@@ -15,11 +15,9 @@ package org.pinion.libp2p.api;
 
 import java.util.List;
 import java.util.Set;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Publish-subscribe between peers. Any thread. */
-@ProviderType
 public interface PubSub extends AutoCloseable {
     /**
      * Joins a topic. Nothing is subscribed until {@link Topic#subscribe}; until then peers are not told about us.

@@ -13,10 +13,7 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /** Opens publish-subscribe on a host. An OSGi service, and found by {@link java.util.ServiceLoader}. Any thread. */
-@ProviderType
 @FunctionalInterface
 public interface PubSubs {
     /** Starts publish-subscribe; at most one per host. The caller closes it before the host. */

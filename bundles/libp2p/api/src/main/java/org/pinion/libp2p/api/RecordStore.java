@@ -15,7 +15,6 @@ package org.pinion.libp2p.api;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An ordered key-value store in which a DHT server keeps the provider records and values of other peers. The routing
@@ -24,7 +23,6 @@ import org.osgi.annotation.versioning.ConsumerType;
  * <p>The routing calls one method at a time, on a thread that may block. A method throws an unchecked exception when the
  * store is unavailable or full. Arrays are not changed after they have been passed in either direction.
  */
-@ConsumerType
 public interface RecordStore {
     /** Returns the value of a key, or null if it has none. */
     byte @Nullable [] get(byte[] key);

@@ -13,10 +13,7 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /** Something that was registered; closing it undoes that. Closing twice is harmless. Any thread. */
-@ProviderType
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
     @Override

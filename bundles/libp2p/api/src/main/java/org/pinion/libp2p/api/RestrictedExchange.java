@@ -16,12 +16,10 @@ package org.pinion.libp2p.api;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** An ability of a {@link BlockExchange}: to ask only some peers for a block. Any thread. */
-@ProviderType
 public interface RestrictedExchange {
     /**
      * Like {@link BlockExchange#get(Cid, Duration)}, but other peers do not learn of the request unless another caller wants the

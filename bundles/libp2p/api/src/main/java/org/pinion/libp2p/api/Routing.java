@@ -19,12 +19,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Finds peers and content with the help of other peers. Any thread; completions run on a thread of the routing: must not block. */
-@ProviderType
 public interface Routing extends AutoCloseable {
     /**
      * The addresses of a peer, without {@code /p2p}: those of the peerstore if it is connected, else what others know.

@@ -13,10 +13,7 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /** Opens peer routing on a host. An OSGi service, and found by {@link java.util.ServiceLoader}. Any thread. */
-@ProviderType
 @FunctionalInterface
 public interface Routings {
     /**

@@ -16,14 +16,12 @@ package org.pinion.libp2p.api;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * An ordered two-way byte stream on a connection, with flow control in both directions. Methods may be called from any
  * thread; completions run on the event loop of the connection and must not block.
  */
-@ProviderType
 public interface Stream {
     /** Code of a reset without a reason. */
     long RESET_NONE = 0;

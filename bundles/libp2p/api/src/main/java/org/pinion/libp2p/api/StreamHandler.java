@@ -13,10 +13,7 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** Serves one inbound stream. Called on the connection's event loop: must not block. The handler owns the stream. */
-@ConsumerType
 @FunctionalInterface
 public interface StreamHandler {
     /** Takes over a stream whose protocol was agreed. An exception resets the stream. */

@@ -16,11 +16,9 @@ package org.pinion.libp2p.api;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** A joined topic. Any thread. */
-@ProviderType
 public interface Topic extends AutoCloseable {
     /** The name it was joined under. */
     String name();

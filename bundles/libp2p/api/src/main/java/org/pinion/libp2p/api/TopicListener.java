@@ -13,11 +13,9 @@
  */
 package org.pinion.libp2p.api;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Hears about the subscribers of a topic. Called on an event loop: must not block. */
-@ConsumerType
 public interface TopicListener {
     /** A peer subscribed, and messages can be sent to it. */
     default void peerJoined(PeerId peer) {}

@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.access.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.access.Caller;
 
 /** Records who changed what on this peer. Any thread. */
-@ConsumerType
 public interface AuditLog {
     /** The action of an entry that says what anybody may read from now on. It is recorded whatever {@link #records} says. */
     String PUBLIC_ACCESS_CHANGED = "PublicAccessChanged";

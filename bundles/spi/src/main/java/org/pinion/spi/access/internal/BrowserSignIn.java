@@ -14,10 +14,8 @@
 package org.pinion.spi.access.internal;
 
 import java.time.Duration;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Hands a caller's credential on to a browser, without showing it there. Provided by the HTTP server. Any thread; never blocks. */
-@ProviderType
 public interface BrowserSignIn {
     /** How long a code can be redeemed. */
     Duration CODE_LIFETIME = Duration.ofMinutes(5);

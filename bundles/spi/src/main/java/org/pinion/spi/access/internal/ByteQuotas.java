@@ -14,10 +14,8 @@
 package org.pinion.spi.access.internal;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** The quotas on bytes, for a bundle that keeps content for users without a request. Any thread that may block on the disk. */
-@ProviderType
 public interface ByteQuotas {
     /** A user's quota as this peer knows it; empty if the user's bytes are not limited. */
     Optional<Allowance> allowance(String user);

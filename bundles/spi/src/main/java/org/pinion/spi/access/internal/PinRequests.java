@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Caller;
@@ -33,7 +32,6 @@ import org.pinion.spi.flow.Cursor;
  * <p>A change fails with {@link QuotaExceededException}, with {@code FORBIDDEN} if the caller's role does not allow it, or as
  * those of {@link org.pinion.spi.cluster.Pinset} do. Another user's request is {@code NOT_FOUND}, like one that does not exist.
  */
-@ProviderType
 public interface PinRequests {
     /** The pin set as the caller sees and changes it. It is cheap, and meant for one call of an API. Never blocks. */
     PinView view(Caller caller);

@@ -14,7 +14,6 @@
 package org.pinion.spi.access.internal;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
@@ -27,7 +26,6 @@ import org.pinion.spi.stored.StorageStatus;
  * {@linkplain Caller#seesAllPins sees all pins} reads the shared pins instead, and from {@link Role#MANAGE} on changes and removes
  * them. Any thread that may block on the disk.
  */
-@ProviderType
 public interface PinView {
     /**
      * The user's version of a service: {@code Pinset}, {@code PinMerger}, {@code PinStatuses}, {@code PinFinder},

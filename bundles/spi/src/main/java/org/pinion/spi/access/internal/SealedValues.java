@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.access.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** A bundle that stores the results of a {@link Sealer} registers this service, to take part in a rotation of the recovery secret. Any thread. */
-@ConsumerType
 public interface SealedValues {
     /** The name of the table in the cluster records that has the values. */
     String table();

@@ -14,14 +14,12 @@
 package org.pinion.spi.access.internal;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Encrypts the secrets that features keep in cluster records, so that exports and backups do not reveal them. The members hand
  * each other the sealing secrets, and followers never get them. The service is replaced when this peer gets another secret, which wakes
  * the jobs that need it. Any thread; may block on the disk.
  */
-@ProviderType
 public interface Sealer {
     /**
      * Encrypts and authenticates a value. The first call also writes records and waits a few seconds at most for the other members.

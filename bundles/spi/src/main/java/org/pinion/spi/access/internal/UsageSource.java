@@ -15,10 +15,8 @@ package org.pinion.spi.access.internal;
 
 import java.util.Map;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /** Registered as a service, it reports content that a bundle keeps for users, which counts against their quotas. Any thread that may block. */
-@ConsumerType
 @FunctionalInterface
 public interface UsageSource {
     /**

@@ -13,8 +13,6 @@
  */
 package org.pinion.spi.access.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /**
  * The users that administrators have added to the cluster. Any thread; it reads the local records and may block on the disk.
  *
@@ -23,7 +21,6 @@ import org.osgi.annotation.versioning.ProviderType;
  * characters {@code . _ - @}. The users of other authenticators need not be added. Their names have a prefix that ends in a colon,
  * as in {@code oidc:ada}, and at most {@link #MAX_NAME_LENGTH} visible ASCII characters without a slash.
  */
-@ProviderType
 public interface Users {
     /** The longest name of a user of any authenticator. */
     int MAX_NAME_LENGTH = 200;

@@ -14,10 +14,8 @@
 package org.pinion.spi.cluster.internal;
 
 import java.util.SortedMap;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** What went over the cluster's network since this peer started. Any thread; never blocks. */
-@ProviderType
 public interface Bandwidth {
     /** Bytes of streams by protocol id; the empty id stands for streams that have none yet. */
     SortedMap<String, Usage> byProtocol();

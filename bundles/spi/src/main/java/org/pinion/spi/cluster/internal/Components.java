@@ -15,10 +15,8 @@ package org.pinion.spi.cluster.internal;
 
 import java.time.Instant;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Which implementation of each component type is in this peer, and why one is not active. Any thread. */
-@ProviderType
 public interface Components {
     /** Every implementation that is installed or asked for, ours and others', sorted by type and name. */
     List<Row> list();

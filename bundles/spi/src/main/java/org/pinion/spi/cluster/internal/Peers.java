@@ -15,7 +15,6 @@ package org.pinion.spi.cluster.internal;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ConnectGraph;
@@ -27,7 +26,6 @@ import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.flow.Cursor;
 
 /** The members of the cluster. Any thread; cursors may block. Rules as for {@link Pinset}. */
-@ProviderType
 public interface Peers {
     /** This peer. */
     CompletionStage<PeerInfo> id();

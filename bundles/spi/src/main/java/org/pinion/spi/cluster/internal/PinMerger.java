@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinMerge;
@@ -31,7 +30,6 @@ import org.pinion.spi.placement.PlacementRules;
  * Pins like {@link Pinset}, with its threads and errors, but merges the options into those of an existing pin. That pin keeps its
  * creation time, unless a direct pin becomes recursive.
  */
-@ProviderType
 public interface PinMerger {
     /** Adds a pin, or changes the existing one. Completes once the change is durable. */
     CompletionStage<Result> merge(Pin pin, PinMerge merge);

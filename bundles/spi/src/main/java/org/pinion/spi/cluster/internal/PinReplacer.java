@@ -15,14 +15,12 @@ package org.pinion.spi.cluster.internal;
 
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.cluster.PinMerge;
 import org.pinion.spi.cluster.Pinset;
 
 /** An optional ability of a {@link Pinset}, with its threads and errors: it reports the options that pinning a CID again has replaced, and pins uploads. */
-@ProviderType
 public interface PinReplacer {
     /** Pins as {@link Pinset#pin} does. */
     CompletionStage<PinMerger.Result> replace(Pin pin);

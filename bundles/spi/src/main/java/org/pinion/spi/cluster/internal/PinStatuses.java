@@ -14,7 +14,6 @@
 package org.pinion.spi.cluster.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.PinInfo;
@@ -25,7 +24,6 @@ import org.pinion.spi.flow.Cursor;
 /**
  * Status of pins on all peers, or on this one. Any thread; cursors may block. Rules as for {@link Pinset}.
  */
-@ProviderType
 public interface PinStatuses {
     /** Status of a CID on all peers. */
     CompletionStage<GlobalPinInfo> status(Cid cid);

@@ -13,12 +13,10 @@
  */
 package org.pinion.spi.config.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.privacy.Privacy;
 
 /** The cluster section of this peer. Registered as a service; replaced by a new one when the section changes. */
-@ProviderType
 public interface ClusterConfig {
     /** The component property that is true in the section of the embedded node while content may go only to trusted peers. */
     String PRIVATE_PROPERTY = "pinion.private";

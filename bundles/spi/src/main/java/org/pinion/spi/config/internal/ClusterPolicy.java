@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.config.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
-
 /** The settings that an operator has set for all peers, which are kept in the cluster records. Any thread. */
-@ProviderType
 public interface ClusterPolicy {
     /** The table of the policy. While it is empty, there is nothing to apply. */
     String TABLE = "policy";

@@ -15,11 +15,9 @@ package org.pinion.spi.config.internal;
 
 import java.io.IOException;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.config.Secrets;
 
 /** Reads and writes this peer's cluster secrets: in service.json, or in {@code pinion/cluster-secret.json} if that cannot take them. Any thread; blocks on the disk. */
-@ProviderType
 public interface ClusterSecretStore {
     /** The secrets that the running peer uses. */
     ClusterSecrets read();

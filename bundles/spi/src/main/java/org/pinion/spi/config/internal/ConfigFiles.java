@@ -19,13 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.privacy.Privacy;
 
 /** The peer's files without a running peer; found by {@code ServiceLoader}. */
-@ProviderType
 public interface ConfigFiles {
     /**
      * Makes service.json, identity.json and peerstore.

@@ -17,14 +17,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * The consensus section of a running peer, for a {@link org.pinion.spi.consensus.internal.ConsensusSwap}. An engine is named by its key in
  * service.json, {@code crdt} or {@code raft}. Any thread; methods block, and fail with a {@link org.pinion.spi.ClusterException}.
  */
-@ProviderType
 public interface ConsensusSettings {
     /** The engine that is configured now. */
     String engine();

@@ -15,10 +15,8 @@ package org.pinion.spi.config.internal;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** The setting {@code disks} of the running datastore, whichever name its section has. Any thread. */
-@ProviderType
 public interface DiskConfig {
     /**
      * Changes the items in the running peer and in service.json, or in neither. Other unsaved changes stay unsaved. Blocks until the

@@ -17,10 +17,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Sets up the folder of a follower; found by {@code ServiceLoader}. */
-@ProviderType
 public interface FollowerFiles {
     /**
      * Writes identity.json, a service.json that names the template's address, and local.json if a choice for this machine

@@ -14,11 +14,9 @@
 package org.pinion.spi.config.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.config.FollowerTemplate;
 
 /** Derives the configuration for followers from the running peer. Any thread; never blocks. */
-@ProviderType
 public interface FollowerTemplates {
     /**
      * Creates the template and checks the settings of the other trusted peers, which takes up to 15 s if one of them is

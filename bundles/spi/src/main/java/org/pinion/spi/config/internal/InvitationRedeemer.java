@@ -15,12 +15,10 @@ package org.pinion.spi.config.internal;
 
 import java.io.IOException;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PrivateKey;
 
 /** The invited peer's side of an invitation; found by {@code ServiceLoader}. Blocks for less than a minute. */
-@ProviderType
 @FunctionalInterface
 public interface InvitationRedeemer {
     /**

@@ -17,13 +17,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The running peer's configuration: what service.json says, with what was changed since. Any thread; calls may block
  * for as long as the components that they change take to follow.
  */
-@ProviderType
 public interface LiveConfig {
     /**
      * The configuration as service.json would hold it now, as indented JSON; secrets are shown as {@code "***"}.

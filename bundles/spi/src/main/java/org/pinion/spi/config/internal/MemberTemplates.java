@@ -15,12 +15,10 @@ package org.pinion.spi.config.internal;
 
 import java.util.List;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Derives the settings of an invited peer from the running peer. Any thread; never blocks. */
-@ProviderType
 @FunctionalInterface
 public interface MemberTemplates {
     /**

@@ -17,10 +17,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Changes the files of a stopped peer from a Kubo daemon to the embedded node; found by {@code ServiceLoader}. */
-@ProviderType
 public interface NodeSwitch {
     /**
      * Gives the embedded node Kubo's key, and with it Kubo's peer ID, and replaces the IPFS connector in service.json by

@@ -14,7 +14,6 @@
 package org.pinion.spi.config.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The settings of this peer as an administrator of the cluster may change them without access to its machine. Unlike {@link LiveConfig}, it
@@ -22,7 +21,6 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>A refusal that names a command has {@link #VALUE} in place of a value that is no secret, because messages are logged.
  */
-@ProviderType
 public interface OwnSettings {
     /** Stands for the requested value in an advised command, directly after the key. */
     String VALUE = "VALUE";

@@ -18,13 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The layer of the running configuration that holds the {@link ClusterPolicy}. It overrides service.json, and yields to environment
  * variables and local changes. Maps of entries are keyed by the names of their rows. Any thread; only {@link #apply} and {@link #save} block.
  */
-@ProviderType
 public interface PolicySettings {
     /** The entries that this peer has. After a start they are those that were saved. */
     Map<String, PolicyEntry> entries();

@@ -15,10 +15,8 @@ package org.pinion.spi.config.internal;
 
 import java.io.IOException;
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Erases what this peer's folder has of a cluster from which it was removed. Any thread; blocks on the disk. */
-@ProviderType
 public interface SecretErasure {
     /**
      * Durably deletes the configuration and the files with the cluster's secrets. The pin set and the records follow when the daemon has

@@ -14,10 +14,8 @@
 package org.pinion.spi.config.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** The settings that the bundles of a running peer declare in {@code OSGI-INF/settings.json}. Any thread; never blocks. */
-@ProviderType
 public interface SettingsCatalog {
     /** Returns the labels of all sections that have a schema, whether or not they run, in the order of service.json. */
     List<String> sections();

@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.consensus.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** Registered as a service, it is notified of the peers that name this one in {@code --bootstrap}. Any thread; must not block. */
-@ProviderType
 @FunctionalInterface
 public interface BootstrapListener {
     /** A caller that has the cluster secret, and need not be trusted, has asked to add a peer. */

@@ -14,7 +14,6 @@
 package org.pinion.spi.consensus.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.exec.InlinePermit;
@@ -23,7 +22,6 @@ import org.pinion.spi.exec.InlinePermit;
  * Implemented by a {@link Consensus} whose writes can depend on what was read. Without it, the cluster compares the pin just before
  * it writes, which leaves a short race with other peers. Any thread; completions must not block.
  */
-@ConsumerType
 public interface ConditionalConsensus {
     /** Reads a pin from this peer's state. May block on the disk. */
     PinVersions read(Cid cid);

@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.consensus.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.flow.Cursor;
 
 /** Changes the consensus of a running cluster. Any thread; blocks. */
-@ProviderType
 public interface ConsensusSwap {
     /**
      * Begins a swap, which advances as its cursor is read. Closing the cursor before the decision leaves the old consensus running.

@@ -14,14 +14,12 @@
 package org.pinion.spi.consensus.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.consensus.HistoryReport;
 
 /**
  * Makes what is stored of past changes small while the peer runs. Registered by a consensus component that would keep all of
  * them for ever; others have no such service. Any thread.
  */
-@ConsumerType
 @FunctionalInterface
 public interface History {
     /**

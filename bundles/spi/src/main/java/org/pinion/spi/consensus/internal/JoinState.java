@@ -15,13 +15,11 @@ package org.pinion.spi.consensus.internal;
 
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 
 /** Whether this peer has its cluster's records, and so knows who may use its APIs. Any thread; never blocks. */
-@ProviderType
 public interface JoinState {
     /** The row in {@code META} of a store that has joined or founded a cluster. A cleanup keeps it. */
     String JOINED_ROW = "cluster/joined";

@@ -13,14 +13,12 @@
  */
 package org.pinion.spi.consensus.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * Registered by a consensus component under which a name, not a list of members, decides which peers of the network share
  * a pin set. Never blocks; any thread. It is called for each peer in each allocation.
  */
-@ConsumerType
 public interface NamedCluster {
     /** The name that is in effect, which is not the configured one while a change of it waits for a restart. */
     String name();

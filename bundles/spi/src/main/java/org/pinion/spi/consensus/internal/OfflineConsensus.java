@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.consensus.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.WriteBatch;
 
 /** What a consensus component keeps, while the peer is down; found by {@code ServiceLoader}. */
-@ConsumerType
 @FunctionalInterface
 public interface OfflineConsensus {
     /**

@@ -15,12 +15,10 @@ package org.pinion.spi.consensus.internal;
 
 import java.io.IOException;
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Datastore;
 
 /** The DAG that a crdt peer keeps, while the peer is down; found by {@code ServiceLoader}. */
-@ConsumerType
 public interface OfflineDag {
     /** Its heads. */
     Summary summary(Datastore store);

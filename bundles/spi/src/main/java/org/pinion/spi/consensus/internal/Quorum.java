@@ -14,11 +14,9 @@
 package org.pinion.spi.consensus.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.consensus.QuorumState;
 
 /** Tells how the members stand. Registered by a consensus component with a leader; others have no such service. Any thread. */
-@ConsumerType
 @FunctionalInterface
 public interface Quorum {
     /** Asks every member; those that do not answer within some seconds are told with the reason. */

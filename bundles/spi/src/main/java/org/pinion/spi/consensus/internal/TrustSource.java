@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.consensus.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.consensus.TrustPolicy;
 
@@ -21,7 +20,6 @@ import org.pinion.spi.consensus.TrustPolicy;
  * A {@link TrustPolicy} that states its whole trust as a value, so that callers can cache what they derive from it. It is registered as a
  * {@code TrustPolicy}. Never blocks; any thread.
  */
-@ConsumerType
 public interface TrustSource extends TrustPolicy {
     /** The current trust. It is read for every pin, so return the same instance until the trust changes. */
     TrustInForce inForce();

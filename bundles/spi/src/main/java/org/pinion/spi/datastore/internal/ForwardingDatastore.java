@@ -15,14 +15,12 @@ package org.pinion.spi.datastore.internal;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 
 /** Passes every call on to another store; a subclass changes what it does otherwise. */
-@ConsumerType
 public abstract class ForwardingDatastore implements Datastore {
     private final Datastore store;
 

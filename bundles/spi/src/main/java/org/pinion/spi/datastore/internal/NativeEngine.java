@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.datastore.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.DatastoreFactory;
 
 /** Implemented by a {@link DatastoreFactory} whose engine needs a native library. Any thread. */
-@ConsumerType
 public interface NativeEngine {
     /** Whether the distribution has that library for this operating system and CPU. Does not load it. */
     boolean hasLibrary();

@@ -14,11 +14,9 @@
 package org.pinion.spi.datastore.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.Datastore;
 
 /** Looks through the rows that a component keeps, while the peer is down; found by {@code ServiceLoader}. */
-@ConsumerType
 public interface OfflineCheck {
     /** What is looked through, for people: {@code pins and indexes}. */
     String subject();

@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.datastore.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.Datastore;
 
 /** A {@link Datastore} that also implements this can remove the bytes of deleted blocks from its files, which an erasure needs. Any thread. */
-@ConsumerType
 public interface PurgeableStore {
     /**
      * Rewrites each file that still has bytes of a block that was deleted before this call, however few. It blocks, and may take long.

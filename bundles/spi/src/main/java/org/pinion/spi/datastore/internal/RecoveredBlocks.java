@@ -14,7 +14,6 @@
 package org.pinion.spi.datastore.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Datastore;
@@ -25,7 +24,6 @@ import org.pinion.spi.datastore.Space;
  * lost, so the store ignores the deletion of such a key of {@link Space#BLOCKS} until it is released. Thread-safe; may block on
  * the disk, and fails as {@link Datastore} does.
  */
-@ProviderType
 public interface RecoveredBlocks {
     /** The rows that protect them. Whoever adds one outside of the store's own code has to do so before the store is in use. */
     Column<byte[], byte[]> KEYS = Column.source(
@@ -39,7 +37,6 @@ public interface RecoveredBlocks {
     String PROBLEM = "disk-blocks-recovered";
 
     /** Implemented by a {@link Datastore} that recovers blocks. */
-    @ProviderType
     interface Source {
         /** The same object for as long as the store is open. */
         RecoveredBlocks recovered();

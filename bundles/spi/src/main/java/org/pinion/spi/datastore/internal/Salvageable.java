@@ -17,11 +17,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.DatastoreFactory;
 
 /** Implemented by a {@link DatastoreFactory} that can make a damaged store usable again. */
-@ConsumerType
 public interface Salvageable {
     /** The command that calls {@link #salvage}, for messages. */
     String COMMAND = "ipfs-cluster-service salvage";

@@ -13,12 +13,10 @@
  */
 package org.pinion.spi.datastore.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 
 /** A {@link Datastore} that also implements this keeps its cache from hiding damaged files from a scrub. Any thread. */
-@ConsumerType
 public interface ScrubbableStore {
     /**
      * Empties the cache, or verifies the files beneath it. Each call of the cursor blocks for one part of that work and

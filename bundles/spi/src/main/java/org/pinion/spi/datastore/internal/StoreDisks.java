@@ -16,13 +16,11 @@ package org.pinion.spi.datastore.internal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.privacy.PrivacyMarks;
 
 /** The disks on which a datastore keeps blocks. Thread-safe; may block on the disk. */
-@ProviderType
 public interface StoreDisks {
     /** The disks that are configured or still have blocks. */
     List<Disk> disks();

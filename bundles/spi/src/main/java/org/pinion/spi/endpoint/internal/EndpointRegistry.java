@@ -15,12 +15,10 @@ package org.pinion.spi.endpoint.internal;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.http.Exchange;
 
 /** The endpoints of this peer, built-in and contributed. The service exists also when the REST API has no listener. Any thread. */
-@ProviderType
 public interface EndpointRegistry {
     /** The endpoints that are served now, in the order in which they are matched. */
     List<Endpoint> endpoints();

@@ -13,14 +13,12 @@
  */
 package org.pinion.spi.exec.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.exec.InlinePermit;
 
 /**
  * An optional ability of a service whose methods take no {@link InlinePermit}, such as {@code Pinset}: it has a view that uses one.
  * Callers reach the view through {@link InlinePermit#grantTo}. Any thread.
  */
-@ConsumerType
 public interface InlineCapable {
     /** Returns a view for one call, with the same interfaces and state as this service. Never blocks. */
     InlineCapable withPermit(InlinePermit permit);

@@ -19,13 +19,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * The clock that times the waits of the current thread. It is the system's, except in a simulation, where a blocking wait has to yield
  * to the scheduler. Any thread.
  */
-@ConsumerType
 public interface ThreadClock {
     /** The clock of the calling thread. */
     static ThreadClock current() {

@@ -14,11 +14,9 @@
 package org.pinion.spi.health.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.health.ClusterProblem;
 
 /** What is wrong with any peer of the cluster, and what was. Never blocks; any thread. */
-@ProviderType
 public interface ClusterHealth {
     /** What is wrong now, the eldest first. */
     List<ClusterProblem> problems();

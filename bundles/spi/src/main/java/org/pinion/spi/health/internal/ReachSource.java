@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.health.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.health.Reach;
 
 /** A host of this peer on some network, which knows whether others can reach it. Registered as a service. Any thread. */
-@ConsumerType
 public interface ReachSource {
     /** The network in one lower-case word: {@code cluster}, {@code ipfs}. */
     String network();

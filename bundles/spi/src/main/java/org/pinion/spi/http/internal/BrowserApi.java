@@ -13,14 +13,12 @@
  */
 package org.pinion.spi.http.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.http.HttpApi;
 
 /**
  * An {@link HttpApi} that also implements this has pages for people. The server logs their URL, and redirects a browser there when
  * it asks for {@code /} and no API at the address serves that path.
  */
-@ConsumerType
 public interface BrowserApi {
     /** The path of the first page, such as {@code /ui}. */
     String startPath();

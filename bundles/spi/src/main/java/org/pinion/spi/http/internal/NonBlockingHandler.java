@@ -14,7 +14,6 @@
 package org.pinion.spi.http.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.Route;
 
@@ -23,7 +22,6 @@ import org.pinion.spi.http.Route;
  * hand-off, and the route is still answered when every worker thread is busy. A request is on a worker thread if the
  * check of its credential may block.
  */
-@ConsumerType
 @FunctionalInterface
 public interface NonBlockingHandler extends Route.Handler {
     /**

@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.informer.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** For parts that know that what informers measure has just changed. Never blocks; any thread. */
-@ConsumerType
 public interface InformerTrigger {
     /** Measures and sends everything now, besides the regular times; one that is being measured is measured again after it. */
     void measureSoon();

@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.ipfsconnector.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.Block;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsBlocks;
@@ -22,5 +21,4 @@ import org.pinion.spi.ipfsconnector.IpfsBlocks;
  * Blocks whose CIDs were computed from their bytes in this process, so that {@link IpfsBlocks#putBlocks} need not do it
  * again. Nothing that came from another peer may be handed on as this.
  */
-@ConsumerType
 public interface BlocksMadeHere extends Cursor<Block> {}

@@ -13,13 +13,11 @@
  */
 package org.pinion.spi.ipfsconnector.internal;
 
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.RepoGc;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.ipfsconnector.IpfsRepo;
 
 /** A garbage collection that can tell what it kept; what {@link IpfsRepo#collectGarbage()} gives if the node knows. */
-@ProviderType
 public interface GarbageRun extends Cursor<RepoGc.Removed> {
     /** Blocks that no pin needs and that stay for now; complete at the end of the run, also after it was closed. */
     long heldBack();

@@ -15,7 +15,6 @@ package org.pinion.spi.ipfsconnector.internal;
 
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
@@ -27,7 +26,6 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
  * {@linkplain org.pinion.spi.ErrorCode#retryable retryable} code means that the node is unavailable, and
  * says nothing about a block.
  */
-@ConsumerType
 public interface IpfsScrub {
     /**
      * The depth in which the node has pinned the CID of a pin, whether or not its blocks are intact: -1 for the whole DAG,

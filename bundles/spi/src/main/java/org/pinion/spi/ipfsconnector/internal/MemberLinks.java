@@ -14,13 +14,11 @@
 package org.pinion.spi.ipfsconnector.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 
 /** An ability of an {@link IpfsSwarm}: to reach the nodes of cluster peers over the cluster's own connections, and to serve only them. */
-@ConsumerType
 public interface MemberLinks {
     /** Names all connected cluster peers. Called before their nodes are dialled, and every ten seconds, by one thread at a time. Must not block. */
     void setMembers(List<Member> members);

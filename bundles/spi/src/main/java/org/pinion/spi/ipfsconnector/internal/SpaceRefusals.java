@@ -14,7 +14,6 @@
 package org.pinion.spi.ipfsconnector.internal;
 
 import java.util.function.Predicate;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 
@@ -22,7 +21,6 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
  * An {@link IpfsConnector} that also implements this remembers the pins that did not fit, and fails their retries without a download
  * until the space has grown. A tracker calls it when an operator recovers pins. Any thread; never blocks.
  */
-@ConsumerType
 public interface SpaceRefusals {
     /** Makes the next attempt of each matching refused pin measure its content again, without relying on declared sizes. */
     void reconsider(Predicate<Cid> roots);

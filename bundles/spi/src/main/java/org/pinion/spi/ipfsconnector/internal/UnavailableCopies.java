@@ -14,7 +14,6 @@
 package org.pinion.spi.ipfsconnector.internal;
 
 import java.util.concurrent.CompletableFuture;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ipfsconnector.IpfsConnector;
 
@@ -22,7 +21,6 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
  * An {@link IpfsConnector} that also implements this distinguishes a copy that it cannot read now from one that it lacks. Such a copy does
  * not count as complete, but no drain or removal gives it up without {@code --force}. Any thread; never blocks.
  */
-@ConsumerType
 public interface UnavailableCopies {
     /** Whether the node's copy of a pin may be complete again once a failed disk or a missing file has returned. */
     CompletableFuture<Boolean> isUnavailable(Cid root);

@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.monitor.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Alert;
 
 /** Hears of expired metrics, on the monitor's lane: must return at once. Registered as a service. */
-@ConsumerType
 public interface AlertListener {
     /** A peer's metric expired. */
     void alert(Alert alert);

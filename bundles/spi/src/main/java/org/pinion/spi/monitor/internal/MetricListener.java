@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.monitor.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Metric;
 import org.pinion.spi.monitor.Monitor;
 
@@ -21,7 +20,6 @@ import org.pinion.spi.monitor.Monitor;
  * Is notified of each metric that the {@link Monitor} accepts. Registered as a service; called on any thread, possibly an
  * event loop, so it must return at once. A third-party monitor may not call it.
  */
-@ConsumerType
 public interface MetricListener {
     /** A metric of this or another peer has been stored. */
     void received(Metric metric);

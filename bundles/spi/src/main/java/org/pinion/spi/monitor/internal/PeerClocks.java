@@ -16,11 +16,9 @@ package org.pinion.spi.monitor.internal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.PeerId;
 
 /** A monitor that knows how far the clocks of other peers are from this peer's. Never blocks; any thread. */
-@ConsumerType
 public interface PeerClocks {
     /** The peers whose clocks differ by more than messages take, each with how far it is ahead; behind is negative. */
     Map<PeerId, Duration> apart();

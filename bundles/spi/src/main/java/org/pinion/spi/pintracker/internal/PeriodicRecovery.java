@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.pintracker.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PinErrors;
@@ -23,7 +22,6 @@ import org.pinion.spi.pintracker.PinTracker;
  * A {@link PinTracker} that also implements this tells the recovery at every {@code pin_recover_interval} from one that
  * an operator asks for. For other trackers the cluster calls {@link PinTracker#recoverAll} in both cases.
  */
-@ConsumerType
 public interface PeriodicRecovery {
     /**
      * As {@link PinTracker#recoverAll}, but leaves out pins whose error {@link PinErrors#isPermanent is permanent}. Any

@@ -13,10 +13,7 @@
  */
 package org.pinion.spi.pintracker.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
-
 /** A tracker that knows how many pins its IPFS node holds, without counting them anew. Any thread; never blocks. */
-@ConsumerType
 public interface PinCount {
     /** Pins that are pinned on this peer's IPFS node, as far as the tracker knows. */
     long pinned();

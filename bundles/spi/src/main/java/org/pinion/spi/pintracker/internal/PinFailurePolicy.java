@@ -13,12 +13,10 @@
  */
 package org.pinion.spi.pintracker.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.pintracker.PinErrors;
 
 /** Registered as a service, it sees every failed attempt to pin, and may end the retries of that pin. */
-@ConsumerType
 @FunctionalInterface
 public interface PinFailurePolicy {
     /**

@@ -14,13 +14,11 @@
 package org.pinion.spi.pintracker.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinInfo;
 import org.pinion.spi.pintracker.PinTracker;
 
 /** A tracker that remembers what its IPFS node holds, and can compare at once. Any thread; blocks. */
-@ConsumerType
 public interface PinReconciler {
     /**
      * Compares with the IPFS node and corrects what is remembered. Starts no operation.

@@ -13,11 +13,9 @@
  */
 package org.pinion.spi.pintracker.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.pintracker.PinTracker;
 
 /** A {@link PinTracker} that also implements this tries failed pins again by itself. Any thread; returns at once. */
-@ConsumerType
 public interface PinRetries {
     /** The IPFS node met that of another member, which may have what could not be fetched: that is tried again soon. */
     void nodeCame();

@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.pintracker.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.pintracker.PinTracker;
@@ -23,7 +22,6 @@ import org.pinion.spi.pintracker.ReplicaCheck;
  * Implemented by a tracker that keeps copies of pins allocated elsewhere until {@link ReplicaCheck} releases them. Their
  * status is {@code remote}, so this is the only way to find them. Any thread.
  */
-@ConsumerType
 @FunctionalInterface
 public interface RetainedCopies {
     /** The CIDs of which this peer retains a complete copy, in the order of their bytes; may block. */

@@ -13,12 +13,10 @@
  */
 package org.pinion.spi.pintracker.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.TrackerStatus;
 
 /** Hears how this peer's pins fare, on the tracker's lane: must return at once. Registered as a service. */
-@ConsumerType
 public interface StatusListener {
     /**
      * The status of a CID on this peer changed.

@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.pintracker.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -23,7 +22,6 @@ import org.pinion.ipld.multiformats.Cid;
  * <p>While the service is absent and {@link org.pinion.spi.state.internal.RemovedPins#recordsRemovals} is true, such a tracker postpones
  * those unpins.
  */
-@ConsumerType
 @FunctionalInterface
 public interface UnpinRetention {
 

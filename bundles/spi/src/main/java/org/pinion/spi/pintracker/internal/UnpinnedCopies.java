@@ -15,12 +15,10 @@ package org.pinion.spi.pintracker.internal;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 
 /** Implemented by a tracker that keeps the copies that {@link UnpinRetention} retains. Their status is {@code unpinned}. */
-@ConsumerType
 public interface UnpinnedCopies {
     /**
      * Unpins copies that are no longer retained. A CID that is in the pin set again, or is still retained, is left alone. The

@@ -14,11 +14,9 @@
 package org.pinion.spi.start.internal;
 
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.start.BackgroundStarts;
 
 /** A service of {@link BackgroundStarts} that can ask to be closed and created again. Repeated restarts back off up to five minutes. */
-@ConsumerType
 public interface Restartable {
     /** Completes with the reason, on any thread, when the service has failed and a new one may work. */
     CompletionStage<String> restartRequested();

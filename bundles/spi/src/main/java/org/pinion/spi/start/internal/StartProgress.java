@@ -15,10 +15,8 @@ package org.pinion.spi.start.internal;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.osgi.annotation.versioning.ProviderType;
 
 /** Whether the bundles, components and API listeners of this peer have started. The peer is not ready before. Any thread. */
-@ProviderType
 public interface StartProgress {
     /** One sentence for each thing that the start waits for. It is empty once the start has finished. Never blocks. */
     List<String> pending();

@@ -17,13 +17,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.function.Consumer;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.consensus.internal.OfflineConsensus;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.privacy.Privacy;
 
 /** Export, import and cleanup of a pin set while the peer is down; found by {@code ServiceLoader}. */
-@ConsumerType
 public interface OfflineState {
     /** Writes every pin as one line of JSON, marked with who may get its content; returns how many. */
     long exportTo(Datastore store, OutputStream out, Privacy privacy) throws IOException;

@@ -16,14 +16,12 @@ package org.pinion.spi.state.internal;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
  * A bounded log of the CIDs whose pins were added, changed or removed on this peer, written atomically with each change. A component
  * that derives rows from the pin set stores its position and resumes there. Thread-safe; may block on the disk.
  */
-@ProviderType
 public interface PinChanges {
     /** The position behind the latest change. It stays the same while the pin set does, also across restarts unless the pin set is empty. */
     Position end();

@@ -13,7 +13,6 @@
  */
 package org.pinion.spi.state.internal;
 
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Pin;
 
 /**
@@ -21,7 +20,6 @@ import org.pinion.spi.Pin;
  *
  * @spec bundles/state/README.md "Pin protobuf"
  */
-@ConsumerType
 public interface PinCodec {
     /** The bytes, equal to those the reference writes. */
     byte[] encode(Pin pin);

@@ -14,13 +14,11 @@
 package org.pinion.spi.state.internal;
 
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.privacy.Privacy;
 
 /** Pins that {@link PinText} read and checked; they wait in a temporary file, which goes when this is closed. */
-@ConsumerType
 public interface PinFile extends AutoCloseable {
     /** How many pins there are. */
     long size();

@@ -14,7 +14,6 @@
 package org.pinion.spi.state.internal;
 
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.PinOrder;
@@ -22,7 +21,6 @@ import org.pinion.spi.state.PinQuery;
 import org.pinion.spi.state.SearchText;
 
 /** Searches and sorts the pin set. Blocks on the disk. Any thread. */
-@ProviderType
 public interface PinFinder {
     /**
      * The pins that meet the conditions and match the text. Memory does not depend on the number of pins; a sorted list may read

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ProviderType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PeerId;
@@ -32,7 +31,6 @@ import org.pinion.spi.placement.PlacementRules;
  * peer can be counted without reading a pin. Meta pins have no content and are in no group. Thread-safe; may block on the disk.
  * The groups are never partial.
  */
-@ProviderType
 public interface PinGroups {
     /** The groups that have pins, in a fixed order, behind a key or from the start if it is null. */
     Cursor<Group> groups(@Nullable Key after);

@@ -15,7 +15,6 @@ package org.pinion.spi.state.internal;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
@@ -25,7 +24,6 @@ import org.pinion.spi.state.PinQuery;
  * Finds pins by something else than their CID without reading the others. A pin that is a kept version of a name is found by that name
  * too, and is then returned under it. May block on the disk. Any thread.
  */
-@ConsumerType
 public interface PinIndexes {
     /** Pins whose time ends before {@code when}, the longest ended first, as they are now. */
     Cursor<Pin> expiredBefore(Instant when);

@@ -15,13 +15,11 @@ package org.pinion.spi.state.internal;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
 
 /** The shared pin set as this peer sees it, for reading. May block on the disk. Any thread. */
-@ConsumerType
 public interface PinState {
     /** The pin of a CID; v0 and v1 of one multihash are different pins. */
     Optional<Pin> get(Cid cid);

@@ -15,7 +15,6 @@ package org.pinion.spi.state.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
@@ -25,7 +24,6 @@ import org.pinion.spi.privacy.Privacy;
  * Pins as text, one JSON object a line, in the form that the reference exports. A service, and found by {@code
  * ServiceLoader} where there is no OSGi. Any thread.
  */
-@ConsumerType
 public interface PinText {
     /** The line of a pin, with its end. */
     String line(Pin pin);

@@ -14,7 +14,6 @@
 package org.pinion.spi.state.internal;
 
 import java.util.Optional;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.WriteBatch;
@@ -25,7 +24,6 @@ import org.pinion.spi.flow.Cursor;
  * the reader misses no removal, whatever crashes or is stopped. The journal has the latest removal of each CID, also if the CID
  * was pinned again since; that of a direct pin does not replace that of a recursive one. It has one reader, which forgets the entries that it has processed. Any thread; may block on the disk.
  */
-@ConsumerType
 public interface RemovedPins {
     /** Switches the journal on, or switches it off and empties it. The choice is durable. */
     void recordRemovals(boolean on);

@@ -23,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
@@ -61,7 +60,6 @@ public final class Scan<K, T> {
      * @param <K> the keys
      * @param <T> the rows
      */
-    @ConsumerType
     @FunctionalInterface
     public interface Source<K, T> {
         /** The rows behind a key, or all if it is null. */

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /** Writes protobuf messages. {@link ProtoMessage} reads them. */
@@ -28,7 +27,6 @@ public final class Proto {
     private static final int MAX_BUFFER_BYTES = 4096;
 
     /** Writes the fields of a message. */
-    @ConsumerType
     @FunctionalInterface
     public interface Fields {
         /** Writes the fields in the order that they have on the wire. */

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.multiformats.Multiaddr;
 
 /**
@@ -40,7 +39,6 @@ public final class ProtoMessage {
     private final int[] positions = new int[TAGS];
 
     /** Makes a value of a part of a message. */
-    @ConsumerType
     @FunctionalInterface
     public interface Decoder<S, T> {
         /** Returns the value, or null to leave the part out. */

@@ -19,7 +19,6 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSink;
 import org.pinion.ipld.dag.DagRoot;
 import org.pinion.ipld.dag.Utf8Order;
@@ -42,7 +41,6 @@ public final class DirectoryTree {
     }
 
     /** Hears of every directory once it is made. */
-    @ConsumerType
     @FunctionalInterface
     public interface Listener {
         /**

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DataModel;
@@ -37,7 +36,6 @@ public final class PathResolver {
     private final Decoder decoder;
 
     /** Decodes the blocks in which a path selects values. */
-    @ConsumerType
     @FunctionalInterface
     public interface Decoder {
         /** Returns a value of the {@link DataModel}; an exception ends the resolution. */

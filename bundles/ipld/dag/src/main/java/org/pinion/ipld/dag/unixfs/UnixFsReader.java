@@ -19,7 +19,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.dag.StepwiseTask;
@@ -38,7 +37,6 @@ public final class UnixFsReader {
     }
 
     /** Takes the entries of a directory one by one. */
-    @ConsumerType
     @FunctionalInterface
     public interface EntryVisitor {
         /** Called on the reading thread; an exception ends the reading. */

@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
 
@@ -47,7 +46,6 @@ public final class DagTraversal<L extends DagTraversal.Link> {
     private int firstLoaded;
 
     /** A link to follow, with whatever the caller needs to know about it. */
-    @ConsumerType
     public interface Link {
         /** The target of the link. */
         Cid cid();

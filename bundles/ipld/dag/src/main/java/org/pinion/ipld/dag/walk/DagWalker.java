@@ -16,7 +16,6 @@ package org.pinion.ipld.dag.walk;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
-import org.osgi.annotation.versioning.ConsumerType;
 import org.pinion.ipld.dag.BlockSource;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.dag.StepwiseTask;
@@ -31,7 +30,6 @@ public final class DagWalker {
     private final Predicate<Cid> filter;
 
     /** Receives the blocks. */
-    @ConsumerType
     @FunctionalInterface
     public interface Visitor {
         /** Called on the walking thread; an exception ends the walk. */
