@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,12 +62,8 @@ class StoredMigrationsTest {
     @ParameterizedTest
     @MethodSource("archives")
     void aMigrationThatStopsAfterAnyBatchEndsWithTheSameRows(String archive, @TempDir Path folder) throws Exception {
-        Process tar =
-                new ProcessBuilder("tar", "xzf", STORED.resolve(archive).toString(), "-C", folder.toString()).start();
-        assertThat(tar.waitFor()).isZero();
-        Path data = folder.resolve(Files.exists(folder.resolve("data")) ? "data" : "pinion/data");
-        String engine = Files.exists(data.resolve("mvstore")) ? "mvstore" : "rocksdb";
-        try (OpenDatastore stored = open(engine, data);
+        Path data = unpack(archive, folder);
+        try (OpenDatastore stored = open(data);
                 OpenDatastore whole = copyOf(stored, folder.resolve("whole"))) {
             AtomicInteger writes = new AtomicInteger();
             migrate(failingAfter(Integer.MAX_VALUE, whole, writes));
@@ -89,6 +86,69 @@ class StoredMigrationsTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("archives")
+    void aMigrationThatIsKilledHalfwayEndsWithTheSameRows(String archive, @TempDir Path folder) throws Exception {
+        Path data = unpack(archive, folder);
+        AtomicInteger writes = new AtomicInteger();
+        List<String> expected;
+        try (OpenDatastore stored = open(data);
+                OpenDatastore whole = copyOf(stored, folder.resolve("whole"))) {
+            migrate(failingAfter(Integer.MAX_VALUE, whole, writes));
+            expected = rows(whole);
+        }
+
+        Process migration = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "-Djava.io.tmpdir=" + folder,
+                        "-Dpinion.root=" + System.getProperty("pinion.root"),
+                        HangingMigration.class.getName(),
+                        data.toString(),
+                        Integer.toString(writes.get() / 2))
+                .redirectErrorStream(true)
+                .start();
+        try {
+            assertThat(migration.inputReader().lines().anyMatch(HangingMigration.HANGS::equals))
+                    .as("the migration has come halfway")
+                    .isTrue();
+        } finally {
+            migration.toHandle().destroyForcibly();
+            migration.waitFor();
+        }
+
+        try (OpenDatastore stored = open(data)) {
+            assertThat(Migrations.formatOf(stored, archive)).isLessThan(Migrations.LAST);
+            migrate(stored);
+            assertThat(rows(stored)).isEqualTo(expected);
+        }
+    }
+
+    /** A process that migrates a datastore, and waits for its kill after a number of batches. */
+    static final class HangingMigration {
+        static final String HANGS = "The migration hangs.";
+
+        private HangingMigration() {}
+
+        public static void main(String[] arguments) throws IOException {
+            Datastore store = open(Path.of(arguments[0]));
+            try {
+                migrate(failingAfter(Integer.parseInt(arguments[1]), store, new AtomicInteger()));
+            } catch (ClusterException stopped) {
+                System.out.println(HANGS);
+                System.in.transferTo(OutputStream.nullOutputStream());
+            }
+        }
+    }
+
+    private static Path unpack(String archive, Path folder) throws IOException, InterruptedException {
+        Process tar =
+                new ProcessBuilder("tar", "xzf", STORED.resolve(archive).toString(), "-C", folder.toString()).start();
+        assertThat(tar.waitFor()).isZero();
+        return folder.resolve(Files.exists(folder.resolve("data")) ? "data" : "pinion/data");
+    }
+
     private static void migrate(Datastore store) {
         Migrations.run(store, "copy", line -> {});
     }
@@ -103,6 +163,10 @@ class StoredMigrationsTest {
                 super.write(batch, durability);
             }
         };
+    }
+
+    private static OpenDatastore open(Path data) {
+        return open(Files.exists(data.resolve("mvstore")) ? "mvstore" : "rocksdb", data);
     }
 
     private static OpenDatastore open(String engine, Path folder) {
