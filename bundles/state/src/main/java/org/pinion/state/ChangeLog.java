@@ -18,10 +18,10 @@ import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.state.internal.PinChanges;
 
 /**

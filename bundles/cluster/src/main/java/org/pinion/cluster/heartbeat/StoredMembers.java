@@ -16,12 +16,12 @@ package org.pinion.cluster.heartbeat;
 import java.util.Map;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.document.Documents;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

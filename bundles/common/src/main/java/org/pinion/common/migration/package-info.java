@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-/** Converts what earlier releases have stored. No other package knows an old format. */
+/** Converts what earlier releases have stored. */
 @Export
 @NullMarked
 package org.pinion.common.migration;

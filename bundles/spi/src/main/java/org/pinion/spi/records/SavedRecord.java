@@ -23,7 +23,7 @@ import org.pinion.spi.flow.Cursor;
  * A record in an export or a backup. Immutable.
  *
  * @param record the record
- * @param logPosition the {@link RecordChanges#logPosition} that covers this record and the following ones of its table; empty for those, and if
+ * @param logPosition the position in the peer's change log that covers this record and the following ones of its table; empty for those, and if
  *     there is none. After an import on a stopped peer, the other members recognize by it the records that they have deleted since.
  */
 public record SavedRecord(ClusterRecord record, String logPosition) {

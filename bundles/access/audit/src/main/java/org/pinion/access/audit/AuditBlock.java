@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
-import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.CorruptDataException;
 
 /** Consecutive encoded rows as one value: {@code (u32 length | row)*} in the zlib format. Neighbors share most of their texts. */
 final class AuditBlock {

@@ -25,8 +25,8 @@ import org.pinion.spi.config.SectionValues;
 import org.pinion.spi.consensus.internal.TrustInForce;
 import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.consensus.internal.TrustSource;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

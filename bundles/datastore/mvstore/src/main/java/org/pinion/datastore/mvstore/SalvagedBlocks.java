@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.pinion.common.Cursors;
 import org.pinion.spi.datastore.Column;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.RecoveredBlocks;
 import org.pinion.spi.flow.Cursor;
 

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Cursors;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
-import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.internal.StoreDisks;
 import org.pinion.spi.flow.Cursor;
 

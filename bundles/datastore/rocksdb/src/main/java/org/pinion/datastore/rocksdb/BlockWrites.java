@@ -22,12 +22,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.StampedLock;
 import org.pinion.datastore.rocksdb.SegmentWriter.Content;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.WriteBatch.Change;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 
 /** Decides whether the blocks of a batch go to a segment or to RocksDB, and writes the batch. Thread-safe. */
 final class BlockWrites {

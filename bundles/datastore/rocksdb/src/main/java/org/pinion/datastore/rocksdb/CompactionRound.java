@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.PackRows.Placed;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 /**

@@ -16,10 +16,10 @@ package org.pinion.datastore.rocksdb;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 /** The rows that locate blocks. See also {@link SegmentRows}. */

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.internal.IoCause;
 import org.pinion.spi.datastore.internal.Salvageable;
 import org.pinion.spi.datastore.internal.StoreFaults;

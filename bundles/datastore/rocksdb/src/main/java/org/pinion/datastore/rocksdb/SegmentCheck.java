@@ -18,7 +18,7 @@ import java.util.Iterator;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.SegmentRows.Member;
-import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 import org.pinion.datastore.rocksdb.PackRows.Placed;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 
 /**
  * Indexes the blocks in the part of a segment that the index has not accounted for, protects them, and sets the other bytes aside. Each

@@ -36,10 +36,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
 import org.pinion.itests.testkit.contract.ScanResult;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 class CorruptRowsTest {

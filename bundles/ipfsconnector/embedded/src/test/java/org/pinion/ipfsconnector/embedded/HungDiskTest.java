@@ -32,10 +32,10 @@ import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.itests.testkit.Await;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.ForwardingDatastore;
 import org.pinion.spi.flow.Cursor;
 

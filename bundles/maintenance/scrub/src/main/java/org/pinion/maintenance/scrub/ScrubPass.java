@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
-import org.pinion.spi.datastore.internal.CorruptDataException;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.internal.ScrubbableStore;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.internal.PinState;

@@ -14,6 +14,7 @@
 package org.pinion.spi.access.internal;
 
 import java.util.Optional;
+import org.pinion.spi.access.QuotaExceededException;
 
 /** The quotas on bytes, for a bundle that keeps content for users without a request. Any thread that may block on the disk. */
 public interface ByteQuotas {

@@ -13,6 +13,7 @@
  */
 package org.pinion.spi.datastore.internal;
 
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.flow.Cursor;
 

@@ -17,9 +17,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.state.internal.PinChanges;
 
 /**

@@ -66,7 +66,7 @@ public final class Schedule {
     /**
      * The first entries that are due at a time.
      *
-     * @throws org.pinion.spi.datastore.internal.CorruptDataException if a row is damaged
+     * @throws org.pinion.spi.datastore.CorruptDataException if a row is damaged
      */
     public List<Entry> due(Instant now, int limit) {
         return tasks.scan(store.get(), null, key(now.plusSeconds(1), ""))

@@ -17,10 +17,10 @@ import java.util.List;
 import org.pinion.consensus.common.RecordRows;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 
 /**
  * What stands in for the collected tombstones. A change whose dot is <em>stable</em> has reached every member, so if its record has neither a

@@ -19,9 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 
 /**
  * Writes and fsyncs the blocks that bypass the write-ahead log. Both can wait for a data disk, so they take turns under a lock of their own,

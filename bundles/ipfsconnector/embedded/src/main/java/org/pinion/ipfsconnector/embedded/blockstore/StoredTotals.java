@@ -19,8 +19,8 @@ import java.util.LongSummaryStatistics;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.spi.datastore.Column;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 
 /** The total size and number of blocks, as read when the datastore is opened. */
 record StoredTotals(long bytes, long blocks) {

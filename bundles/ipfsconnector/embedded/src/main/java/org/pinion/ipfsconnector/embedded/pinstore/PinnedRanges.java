@@ -23,10 +23,10 @@ import org.pinion.ipfsconnector.embedded.pinstore.PinStore.Root;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.flow.Cursor;
 
 /**

@@ -30,8 +30,8 @@ import org.pinion.ipld.dag.DagPb;
 import org.pinion.ipld.dag.PbLink;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Purpose;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 
 /** Makes the block list of one stored recursive pin, and lists of their own for its larger subtrees unless they have one. For one thread. */
 final class SubtreeLister {

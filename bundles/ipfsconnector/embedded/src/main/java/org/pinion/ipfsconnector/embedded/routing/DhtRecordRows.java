@@ -24,11 +24,11 @@ import org.pinion.libp2p.api.RecordStore;
 import org.pinion.libp2p.api.Routings;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 
 /**
  * Stores the records that the node's DHT server holds for other peers. A corrupt row counts as absent, because its

@@ -15,10 +15,10 @@ package org.pinion.ipfsconnector.embedded.rows;
 
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Row;
 import org.pinion.spi.datastore.Space;
-import org.pinion.spi.datastore.internal.CorruptDataException;
 import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 

@@ -11,12 +11,12 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.spi.datastore.internal;
+package org.pinion.spi.datastore;
 
 import org.jspecify.annotations.Nullable;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.PluginApi;
 import org.pinion.spi.flow.Cursor;
 
 /**
@@ -26,6 +26,7 @@ import org.pinion.spi.flow.Cursor;
  * <p>Writing or deleting the key replaces the corrupt row. A cursor of {@link Datastore#scan} throws it once for each
  * corrupt row or range of rows, and the next call continues after that.
  */
+@PluginApi
 public final class CorruptDataException extends ClusterException {
     private static final long serialVersionUID = 1L;
 
