@@ -100,6 +100,7 @@ final class TrustCheck implements ProblemSource {
         if (config == null
                 || !now.knowsTrust()
                 || named == null
+                || now.othersOnline().isEmpty()
                 || config.settings().followerMode()) {
             probes.clear();
             problems = problem.look(null);

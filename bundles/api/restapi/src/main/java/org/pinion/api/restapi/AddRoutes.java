@@ -152,7 +152,7 @@ final class AddRoutes {
                         .parameters(VersionedAdd.PARAMETERS)
                         .parameters(WaitParameters.ALL)
                         .request(new Payload("multipart/form-data", FILES))
-                        .response(Payload.lines(Schemas.ADDED_OUTPUT))
+                        .response(Responses.ADDED_OUTPUT)
                         .rawOf(AddRoutes::add),
                 Endpoint.post("AddLookup", "/add/lookup", "Tells which blocks of an upload the cluster has")
                         .tag(Tags.PINION)

@@ -86,7 +86,7 @@ final class BulkRoutes {
                                         + " except for JSON lines of pins"))
                         .parameters(CommonParameters.PIN_OPTIONS)
                         .request(Payload.lines(Schemas.BULK_ITEM))
-                        .response(Payload.lines(Schemas.BULK_RESULT))
+                        .response(Responses.BULK_RESULTS)
                         .rawOf((self, exchange) -> self.change(exchange, true)),
                 Endpoint.post("BulkUnpin", "/bulk/unpin", "Unpins a list of CIDs in text, CSV or JSON")
                         .tag(Tags.PINION)
@@ -94,7 +94,7 @@ final class BulkRoutes {
                         .callerScoped()
                         .parameters(LIST_PARAMETERS)
                         .request(Payload.lines(Schemas.BULK_ITEM))
-                        .response(Payload.lines(Schemas.BULK_RESULT))
+                        .response(Responses.BULK_RESULTS)
                         .rawOf((self, exchange) -> self.change(exchange, false)),
                 Endpoint.get("BulkExport", "/bulk/export", "Exports pins as CSV")
                         .longList()

@@ -20,7 +20,6 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.internal.FollowerTemplates;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
-import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.part.Part;
@@ -43,7 +42,7 @@ final class FollowerTemplateRoute {
                 .tag(Tags.PINION)
                 .permission(Permission.ADMIN)
                 .sensitive()
-                .response(Payload.json(Schemas.FOLLOWER_TEMPLATE))
+                .response(Responses.FOLLOWER_TEMPLATE)
                 .rawOf(FollowerTemplateRoute::handle));
     }
 

@@ -81,7 +81,7 @@ final class HealthRoutes {
                         .tag(Tags.REFERENCE)
                         .permission(Permission.ADMIN)
                         .parameters(CommonParameters.LOCAL)
-                        .response(Payload.json(Schemas.GLOBAL_REPO_GC))
+                        .response(Responses.GLOBAL_REPO_GC)
                         .rawOf(HealthRoutes::collect),
                 Endpoint.get(
                                 "ConnectionGraph",
@@ -89,18 +89,18 @@ final class HealthRoutes {
                                 "Returns the connections between peers and between IPFS nodes")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
-                        .response(Payload.json(Schemas.CONNECT_GRAPH))
+                        .response(Responses.CONNECT_GRAPH)
                         .rawOf((self, exchange) ->
                                 Replies.later(exchange, self.peers.call(all -> all.graph()), JsonBuffer::json)),
                 Endpoint.get("Alerts", "/health/alerts", "Lists the latest alerts, newest first")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
-                        .response(Payload.json(ApiSchema.arrayOf(Schemas.ALERT)))
+                        .response(Responses.ALERTS)
                         .rawOf(HealthRoutes::alerts),
                 Endpoint.get("Bandwidth", "/health/bandwidth", "Returns the traffic of the cluster network by protocol")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
-                        .response(Payload.json(Schemas.BANDWIDTH_BY_PROTOCOL))
+                        .response(Responses.BANDWIDTH_BY_PROTOCOL)
                         .rawOf(HealthRoutes::bandwidth),
                 Endpoint.get(
                                 "Components",
@@ -108,23 +108,23 @@ final class HealthRoutes {
                                 "Lists the components with their states, and missing ones")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
-                        .response(Payload.json(Schemas.READINESS))
+                        .response(Responses.READINESS)
                         .rawOf(HealthRoutes::components),
                 Endpoint.get("HealthOfCluster", "/health/cluster", "Lists current and resolved problems of all peers")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
-                        .response(Payload.json(Schemas.CLUSTER_HEALTH))
+                        .response(Responses.CLUSTER_HEALTH)
                         .rawOf(HealthRoutes::cluster),
                 Endpoint.get("Raft", "/health/raft", "Returns the Raft leader and each member's lag; 404 with CRDT")
                         .tag(Tags.PINION)
                         .permission(Permission.READ)
-                        .response(Payload.json(Schemas.QUORUM))
+                        .response(Responses.QUORUM)
                         .rawOf(HealthRoutes::raft),
                 Endpoint.get("Metrics", "/monitor/metrics/{name}", "Lists every peer's current value of a metric")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .parameters(Parameter.path("name", "The name of the metric"))
-                        .response(Payload.json(ApiSchema.arrayOf(Schemas.METRIC)))
+                        .response(Responses.METRICS)
                         .rawOf(HealthRoutes::metrics),
                 Endpoint.get("MetricNames", "/monitor/metrics", "Lists the names of the metrics")
                         .tag(Tags.REFERENCE)
@@ -144,7 +144,7 @@ final class HealthRoutes {
                 Endpoint.get("Ready", "/health/ready", "Readiness probe: 200 when the peer is ready, else 503")
                         .tag(Tags.PINION)
                         .permission(Permission.NONE)
-                        .response(Payload.json(Schemas.READY))
+                        .response(Responses.READY)
                         .rawOf(HealthRoutes::ready),
                 Endpoint.get("Health", "/health", "Liveness probe: 204 while the peer serves requests")
                         .tag(Tags.REFERENCE)

@@ -101,7 +101,7 @@ final class ObjectRoutes {
                                 "/objects/status",
                                 "Returns the status of an object; an empty one is on no peer")
                         .parameters(name.asRequired(), CommonParameters.LOCAL)
-                        .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
+                        .response(Responses.STATUS)
                         .rawOf(ObjectRoutes::status));
     }
 

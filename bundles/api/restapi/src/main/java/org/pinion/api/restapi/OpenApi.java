@@ -59,7 +59,7 @@ final class OpenApi {
 
     private Map<String, @Nullable Object> document(List<Endpoint> endpoints) {
         Map<String, @Nullable Object> error =
-                object("description", "The request failed", "content", json(Schemas.ERROR));
+                object("description", "The request failed", "content", json(RecordSchemas.ERROR));
         Map<String, Map<String, @Nullable Object>> paths = new TreeMap<>();
         // Backwards, so that a built-in schema keeps its name if a contributed one has the same.
         for (int i = endpoints.size() - 1; i >= 0; i--) {

@@ -59,7 +59,7 @@ final class PeerRoutes {
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
-                        .response(Payload.json(Schemas.PEER))
+                        .response(Responses.PEER)
                         .rawOf((self, exchange) ->
                                 Replies.later(exchange, self.peers.call(all -> all.id()), JsonBuffer::json)),
                 Endpoint.get("Version", "/version", "Returns the version of this peer")
@@ -72,7 +72,7 @@ final class PeerRoutes {
                         .tag(Tags.REFERENCE)
                         .permission(Permission.READ)
                         .callerScoped()
-                        .response(Payload.lines(Schemas.PEER))
+                        .response(Responses.PEERS)
                         .rawOf((self, exchange) -> Replies.lines(
                                 self.executors, exchange, self.peers.get().list(), JsonBuffer::json)),
                 Endpoint.get(
@@ -82,13 +82,13 @@ final class PeerRoutes {
                         .tag(Tags.PINION)
                         .permission(Permission.ADMIN)
                         .parameters(Parameter.path("peer", ApiSchema.PEER, "The name or ID of a peer"))
-                        .response(Payload.json(ApiSchema.arrayOf(Schemas.SETTING_DIFFERENCE)))
+                        .response(Responses.SETTING_DIFFERENCES)
                         .rawOf(PeerRoutes::compare),
                 Endpoint.post("PeerAdd", "/peers", "Adds a peer to the cluster")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.ADMIN)
                         .request(Payload.json(Schemas.PEER_ADD))
-                        .response(Payload.json(Schemas.PEER))
+                        .response(Responses.PEER)
                         .rawOf(PeerRoutes::add),
                 Endpoint.delete("PeerRemove", "/peers/{peer}", "Moves a peer's pins to other peers, then removes it")
                         .tag(Tags.REFERENCE)
@@ -107,7 +107,7 @@ final class PeerRoutes {
                                         "progress",
                                         ApiSchema.BOOLEAN,
                                         "Reports progress about once a second instead of status 204 (Pinion)"))
-                        .response(Payload.lines(Schemas.REMOVAL_PROGRESS))
+                        .response(Responses.REMOVAL_PROGRESS)
                         .rawOf(PeerRoutes::remove));
     }
 

@@ -15,7 +15,6 @@ package org.pinion.api.restapi;
 
 import static org.pinion.spi.endpoint.ApiSchema.BOOLEAN;
 import static org.pinion.spi.endpoint.ApiSchema.INTEGER;
-import static org.pinion.spi.endpoint.ApiSchema.NUMBER;
 import static org.pinion.spi.endpoint.ApiSchema.OBJECT;
 import static org.pinion.spi.endpoint.ApiSchema.STRING;
 import static org.pinion.spi.endpoint.ApiSchema.TIME;
@@ -24,81 +23,22 @@ import static org.pinion.spi.endpoint.ApiSchema.choice;
 import static org.pinion.spi.endpoint.ApiSchema.mapOf;
 import static org.pinion.spi.endpoint.ApiSchema.oneOf;
 
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Multiaddr;
-import org.pinion.ipld.multiformats.PeerId;
-import org.pinion.json.ClusterResponses;
-import org.pinion.json.RecordShape;
-import org.pinion.spi.ConnectGraph;
-import org.pinion.spi.GlobalPinInfo;
-import org.pinion.spi.Metric;
-import org.pinion.spi.PeerInfo;
-import org.pinion.spi.PeerPinStatus;
-import org.pinion.spi.TrackerStatus;
-import org.pinion.spi.adder.AddOutput;
-import org.pinion.spi.cluster.PeerRemoval;
-import org.pinion.spi.cluster.PinsetImport;
-import org.pinion.spi.cluster.SettingDifference;
-import org.pinion.spi.cluster.internal.Bandwidth;
-import org.pinion.spi.cluster.internal.Components;
-import org.pinion.spi.config.FollowerTemplate;
-import org.pinion.spi.consensus.HistoryReport;
-import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.endpoint.ApiSchema;
 
-/** The schemas of the JSON that the built-in endpoints read and write. */
+/** The schemas that the built-in endpoints read, and those of responses for which there is no record. */
 final class Schemas {
     static final ApiSchema CID = STRING.describedAs("A CID; responses have version 0 in base58 and version 1 in base32")
             .named("Cid");
     static final ApiSchema PEER_ID = STRING.named("PeerId");
     static final ApiSchema MULTIADDR = STRING.named("Multiaddr");
-    static final ApiSchema STATUS = choice(
-                    "undefined",
-                    "cluster_error",
-                    "pin_error",
-                    "unpin_error",
-                    "pinned",
-                    "pinning",
-                    "unpinning",
-                    "unpinned",
-                    "remote",
-                    "pin_queued",
-                    "unpin_queued",
-                    "sharded",
-                    "unexpectedly_unpinned")
-            .named("Status");
-
-    private static final Map<Type, ApiSchema> SCALARS = Map.ofEntries(
-            Map.entry(String.class, STRING),
-            Map.entry(int.class, INTEGER),
-            Map.entry(long.class, INTEGER),
-            Map.entry(Long.class, INTEGER),
-            Map.entry(double.class, NUMBER),
-            Map.entry(boolean.class, BOOLEAN),
-            Map.entry(Boolean.class, BOOLEAN),
-            Map.entry(Instant.class, TIME),
-            Map.entry(Cid.class, CID),
-            Map.entry(PeerId.class, PEER_ID),
-            Map.entry(Multiaddr.class, MULTIADDR),
-            Map.entry(TrackerStatus.class, STATUS),
-            Map.entry(Components.State.class, choice("active", "ready", "off", "waiting", "failed", "shadowed")));
-
     private static final ApiSchema PEER_IDS = arrayOf(PEER_ID).orNull();
     private static final ApiSchema ADDRESSES = arrayOf(MULTIADDR).orNull();
     private static final ApiSchema METADATA = mapOf(STRING).orNull();
-    static final ApiSchema ERROR = of(ClusterResponses.ErrorResponse.class);
     static final ApiSchema VERSION = OBJECT.field("version", STRING).named("Version");
-    static final ApiSchema PEER = of(PeerInfo.class);
     static final ApiSchema PEER_ADD = OBJECT.field("peer_id", PEER_ID).named("PeerAdd");
-    private static final ApiSchema REPLACED = mapOf(STRING)
+    static final ApiSchema REPLACED = mapOf(STRING)
             .describedAs("With report=true: the former values of the replaced options")
             .named("ReplacedOptions");
-
     static final ApiSchema PIN = OBJECT.field("replication_factor_min", INTEGER)
             .field("replication_factor_max", INTEGER)
             .field("name", STRING)
@@ -121,41 +61,7 @@ final class Schemas {
             .optionalField("replaced", REPLACED)
             .optionalField("privacy", STRING.describedAs("In an export: private, or the fingerprint of a swarm key"))
             .named("Pin");
-    static final ApiSchema PIN_INFO_SHORT = of(PeerPinStatus.class)
-            .optionalField(
-                    "fetched_bytes",
-                    INTEGER.describedAs("With size=true: the bytes so far, while the peer is fetching"))
-            .optionalField("total_bytes", INTEGER.describedAs("The bytes that the fetch expects, if known"))
-            .named("PinInfoShort");
-    static final ApiSchema GLOBAL_PIN_INFO = of(GlobalPinInfo.class)
-            .optionalField("peer_map", mapOf(PIN_INFO_SHORT))
-            .optionalField(
-                    "size", INTEGER.orNull().describedAs("With size=true: the bytes of one copy; null if unknown"))
-            .optionalField("size_estimated", BOOLEAN)
-            .named("GlobalPinInfo");
-    static final ApiSchema ADDED_OUTPUT = of(AddOutput.Added.class)
-            .optionalField("already_pinned", BOOLEAN)
-            .optionalField("replaced", REPLACED)
-            .optionalField(
-                    "version", STRING.describedAs("With replace=true, the number of the new version, such as v2"))
-            .optionalField("message", STRING)
-            .named("AddedOutput");
-    static final ApiSchema METRIC = of(Metric.class);
-    static final ApiSchema ALERT = METRIC.field("triggered_at", TIME).named("Alert");
-    static final ApiSchema CONNECT_GRAPH = of(ConnectGraph.class);
-    static final ApiSchema BANDWIDTH_BY_PROTOCOL =
-            mapOf(of(Bandwidth.Usage.class)).orNull().named("BandwidthByProtocol");
-    static final ApiSchema GLOBAL_REPO_GC =
-            of(ClusterResponses.GlobalRepoGc.class).named("GlobalRepoGC");
-    static final ApiSchema READINESS = of(ClusterResponses.Readiness.class);
-    static final ApiSchema READY = of(ClusterResponses.Ready.class);
-    static final ApiSchema CLUSTER_HEALTH = of(ClusterResponses.ClusterHealth.class);
-    static final ApiSchema QUORUM = of(QuorumState.class);
     static final ApiSchema TOKEN = OBJECT.field("token", STRING).named("Token");
-    static final ApiSchema COMPACTED = of(HistoryReport.class);
-    static final ApiSchema IMPORTED = of(PinsetImport.Progress.class);
-    static final ApiSchema FOLLOWER_TEMPLATE = of(FollowerTemplate.class);
-    static final ApiSchema SETTING_DIFFERENCE = of(SettingDifference.class);
     static final ApiSchema BULK_ITEM = oneOf(
                     CID,
                     OBJECT.field("cid", CID)
@@ -174,40 +80,6 @@ final class Schemas {
             .describedAs(
                     "A CID as a JSON string, or an object with a CID and pin options. The body can also be plain text, CSV or a JSON document")
             .named("BulkItem");
-    static final ApiSchema BULK_SUMMARY = of(ClusterResponses.BulkSummary.class);
-    static final ApiSchema BULK_RESULT = OBJECT.optionalField(
-                    "line", INTEGER.with("minimum", 1).describedAs("Absent only in a summary"))
-            .optionalField("cid", CID)
-            .optionalField("pin", PIN)
-            .optionalField("change", STRING.describedAs("added, changed, unchanged or removed"))
-            .optionalField("skipped", STRING)
-            .optionalField("summary", BULK_SUMMARY)
-            .optionalField("error", ERROR)
-            .named("BulkResult");
-    static final ApiSchema REMOVAL_PROGRESS = of(PeerRemoval.Progress.class);
 
     private Schemas() {}
-
-    private static ApiSchema of(Type type) {
-        if (type instanceof ParameterizedType generic) {
-            Type[] arguments = generic.getActualTypeArguments();
-            return generic.getRawType() == List.class ? arrayOf(of(arguments[0])) : mapOf(of(arguments[1]));
-        }
-        ApiSchema scalar = SCALARS.get(type);
-        if (scalar != null) {
-            return scalar;
-        }
-        RecordShape shape = RecordShape.of((Class<?>) type);
-        ApiSchema object = OBJECT;
-        for (RecordShape.Field field : shape.fields()) {
-            ApiSchema schema = of(field.type());
-            // Go writes other values that are not set as empty ones.
-            if (field.nullable() && (field.type() == Cid.class || field.type() instanceof ParameterizedType)) {
-                schema = schema.orNull();
-            }
-            schema = field.description().isEmpty() ? schema : schema.describedAs(field.description());
-            object = field.optional() ? object.optionalField(field.key(), schema) : object.field(field.key(), schema);
-        }
-        return object.named(shape.schemaName());
-    }
 }

@@ -90,7 +90,7 @@ final class StateRoutes {
                         .longList()
                         .tag(Tags.PINION)
                         .permission(Permission.ADMIN)
-                        .response(Payload.lines(ApiSchema.oneOf(Schemas.PIN, Documents.schema(ExportedRecord.class))))
+                        .response(Responses.EXPORT)
                         .completedBy((self, builder) -> builder.sensitiveIf(
                                         StateExports.UNSEALED,
                                         request -> self.exports.get().hasUnsealedSecrets())
@@ -107,7 +107,7 @@ final class StateRoutes {
                                         "Skips invalid lines instead of refusing the import"),
                                 Parameter.query(DRY_RUN, ApiSchema.BOOLEAN, "Only counts what would change"))
                         .request(Payload.lines(Schemas.PIN))
-                        .response(Payload.lines(Schemas.IMPORTED))
+                        .response(Responses.IMPORTED)
                         .rawOf(StateRoutes::importPins),
                 Endpoint.post(
                                 "StateCompact",
@@ -119,7 +119,7 @@ final class StateRoutes {
                                 Parameter.query(DRY_RUN, ApiSchema.BOOLEAN, "Only counts what would change"),
                                 Parameter.query(
                                         FORCE, ApiSchema.BOOLEAN, "Prunes also history that other peers may need"))
-                        .response(Payload.json(Schemas.COMPACTED))
+                        .response(Responses.COMPACTED)
                         .rawOf(StateRoutes::compact));
     }
 

@@ -44,7 +44,6 @@ import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
 import org.pinion.spi.endpoint.Parameter;
-import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
@@ -92,7 +91,7 @@ final class StatusRoutes {
                         .tag(Tags.PINION)
                         .permission(Permission.WRITE)
                         .parameters(CommonParameters.LOCAL)
-                        .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
+                        .response(Responses.STATUSES)
                         .rawOf(StatusRoutes::syncAll),
                 Endpoint.post(
                                 "Sync",
@@ -103,7 +102,7 @@ final class StatusRoutes {
                         .parameters(
                                 Parameter.path("hash", ApiSchema.CID, "The CID or name of a pin"),
                                 CommonParameters.LOCAL)
-                        .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
+                        .response(Responses.STATUS)
                         .rawOf(StatusRoutes::sync));
     }
 
@@ -127,21 +126,21 @@ final class StatusRoutes {
                         .parameters(CommonParameters.LISTING)
                         .parameters(SearchParameters.ALL)
                         .parameters(SizeLookup.PARAMETER)
-                        .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
+                        .response(Responses.STATUSES)
                         .rawOf(StatusRoutes::all),
                 Endpoint.post("Recover", "/pins/{hash}/recover", "Retries a failed pin or unpin")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.WRITE)
                         .callerScoped()
                         .parameters(CommonParameters.HASH, CommonParameters.LOCAL)
-                        .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
+                        .response(Responses.STATUS)
                         .rawOf(StatusRoutes::recover),
                 Endpoint.post("RecoverAll", "/pins/recover", "Retries all failed pins and unpins and lists them")
                         .tag(Tags.REFERENCE)
                         .permission(Permission.WRITE)
                         .callerScoped()
                         .parameters(CommonParameters.LOCAL)
-                        .response(Payload.lines(Schemas.GLOBAL_PIN_INFO))
+                        .response(Responses.STATUSES)
                         .rawOf(StatusRoutes::recoverAll),
                 Endpoint.get("Status", "/pins/{hash}", "Returns the status of one CID")
                         .tag(Tags.REFERENCE)
@@ -153,7 +152,7 @@ final class StatusRoutes {
                                         "offline",
                                         ApiSchema.BOOLEAN,
                                         "For a pin that is allocated everywhere, shows offline members as cluster_error instead of remote (Pinion)"))
-                        .response(Payload.json(Schemas.GLOBAL_PIN_INFO))
+                        .response(Responses.STATUS)
                         .rawOf(StatusRoutes::one));
     }
 
