@@ -265,13 +265,6 @@ class RoleMatrixTest {
         assertThat(faults).isEmpty();
     }
 
-    private static List<String> rolesOf(String api) {
-        return routes.stream()
-                .filter(route -> route.api().equals(api))
-                .map(Declared::role)
-                .toList();
-    }
-
     @Test
     @Order(2)
     void everyLesserRoleIsRefusedAndChangesNothing() throws Exception {
