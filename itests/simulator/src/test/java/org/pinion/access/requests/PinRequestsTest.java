@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Multiaddr;
@@ -285,6 +286,19 @@ class PinRequestsTest extends RequestsFixture {
                                 .options()
                                 .name())
                 .containsExactly("pin_added his", "pin_removed his");
+    }
+
+    @Test
+    void aRequestThatIsUnpinnedAtOnceHasBothEventsOnItsPeer() {
+        CompletionStage<Pin> pinned = a.as(BOB).pin(pin(1));
+        CompletionStage<Pin> unpinned = a.as(BOB).unpin(cid(1));
+        now(pinned);
+        now(unpinned);
+        cluster.settle();
+
+        assertThat(a.machine().events.stream().flatMap(event -> a.requests().view(BOB).visible(event).stream()))
+                .extracting(Event::type)
+                .containsSubsequence("pin_added", "pin_removed");
     }
 
     @Test

@@ -36,6 +36,7 @@ final class OwnUnpins {
         return changes.change(cid, () -> {
             List<Request> ending =
                     records.of(cid, user).stream().filter(selected).toList();
+            services.indexer().beforeEnding(ending);
             records.end(
                     ending,
                     SelfService.of(services.parts()).restore()

@@ -233,6 +233,7 @@ final class RequestChanges {
     List<Request> end(Cid cid, Supplier<List<Request>> which) {
         return change(cid, () -> {
             List<Request> ending = which.get();
+            indexer.beforeEnding(ending);
             records.end(ending);
             return ending;
         });

@@ -188,6 +188,13 @@ final class RequestIndexer {
         }
     }
 
+    /** Indexes new requests that are about to end. Otherwise the two changes would cancel out, and their user would get no event. */
+    void beforeEnding(List<Request> ending) {
+        if (ending.stream().anyMatch(request -> rows.get(request.key()) == null)) {
+            applyPending();
+        }
+    }
+
     /** Applies the changes that have been noted so far. */
     void applyPending() {
         for (int batches = 0; batches <= MAX_PENDING / BATCH; batches++) {
