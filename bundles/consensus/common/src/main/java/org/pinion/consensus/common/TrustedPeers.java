@@ -111,6 +111,10 @@ public final class TrustedPeers implements TrustSource {
         ofAnInput.run();
         TrustInForce derived = TrustInForce.derive(self, configured, recorded, atRunTime);
         Set<PeerId> peers = new HashSet<>(derived.peers());
-        inForce = !derived.everybody() && peers.addAll(members) ? new TrustInForce(false, peers) : derived;
+        TrustInForce next = !derived.everybody() && peers.addAll(members) ? new TrustInForce(false, peers) : derived;
+        // Callers cache by the instance.
+        if (!next.equals(inForce)) {
+            inForce = next;
+        }
     }
 }
