@@ -15,9 +15,14 @@ package org.pinion.cli.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.client.catalogue.Catalogue;
@@ -48,15 +53,19 @@ class SharedPinOptionsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "add --merge -",
+                "add --merge FILE",
                 "pin add --merge bafkqaaa",
                 "pin set --name a bafkqaaa",
-                "add --preserve-mode -",
-                "pin rm --dry-run --file -"
+                "add --preserve-mode FILE",
+                "pin rm --dry-run --file FILE"
             })
-    void aPeerThatWouldIgnoreAnOptionGetsNoWrite(String line) {
+    void aPeerThatWouldIgnoreAnOptionGetsNoWrite(String line, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("list.txt"), "bafkqaaa\n");
+        String[] words = Stream.of(line.split(" "))
+                .map(word -> word.replace("FILE", file.toString()))
+                .toArray(String[]::new);
         for (String version : List.of("1.1.6", "1.1.6+pinion.0.4.0")) {
-            assertThat(bench.runs(version).run(line.split(" "))).isEqualTo(2);
+            assertThat(bench.runs(version).run(words)).isEqualTo(2);
             assertThat(bench.out).contains("nothing was changed");
         }
         assertThat(bench.requests).containsOnly("GET /version");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.common.migration.Migrations;
 import org.pinion.ipfsconnector.embedded.MemoryStore;
 import org.pinion.ipfsconnector.embedded.TestStores;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
@@ -251,7 +252,7 @@ class SharedSubtreesTest {
                 new WriteBatch().delete(NodeIndexRows.STATE).put(Space.NODE, releasedState, new byte[] {1}),
                 Datastore.Durability.SYNC);
 
-        start();
+        Migrations.run(store, "memory", line -> {});
         start();
 
         assertThat(pinsOf(file(0))).containsExactly(root);
