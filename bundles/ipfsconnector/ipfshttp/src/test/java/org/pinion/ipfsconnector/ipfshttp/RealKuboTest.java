@@ -200,11 +200,11 @@ class RealKuboTest {
         ipfs.putBlocks(Cursor.of(List.of(one))).join();
         String cid = one.cid().toString();
         assertThat(post("pin/ls?stream=true&arg=" + cid + "&type=recursive"))
-                .isEqualTo(Map.of("Message", "path '" + cid + "' is not pinned", "Code", 0L, "Type", "error"));
+                .isEqualTo(Map.of("Message", "path '" + cid + "' is not pinned", "Code", 0, "Type", "error"));
         assertThat(post("pin/rm?arg=" + cid))
-                .isEqualTo(Map.of("Message", "not pinned or pinned indirectly", "Code", 0L, "Type", "error"));
+                .isEqualTo(Map.of("Message", "not pinned or pinned indirectly", "Code", 0, "Type", "error"));
         assertThat(post("pin/add?arg=" + cid + "&recursive=true&progress=true"))
-                .containsAnyOf(Map.entry("Pins", List.of(cid)), Map.entry("Progress", 1L), Map.entry("Progress", 0L));
+                .containsAnyOf(Map.entry("Pins", List.of(cid)), Map.entry("Progress", 1), Map.entry("Progress", 0));
         assertThat(post("pin/ls?stream=true&arg=" + cid + "&type=recursive"))
                 .containsEntry("Cid", cid)
                 .containsEntry("Type", "recursive");
