@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
@@ -28,12 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.ServiceLoader;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.testkit.contract.DatastoreContract;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestFolder;
@@ -47,7 +42,6 @@ import org.pinion.spi.datastore.DatastoreFactory.OpenDatastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.slf4j.Logger;
 
 class MvStoreTest extends DatastoreContract {
     private static final String FILE = "pinion.mv";
@@ -70,7 +64,7 @@ class MvStoreTest extends DatastoreContract {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
                         "-cp",
-                        classPath(),
+                        System.getProperty("java.class.path"),
                         Writer.class.getName(),
                         where.toString())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -97,14 +91,6 @@ class MvStoreTest extends DatastoreContract {
             assertThat(count(recovered, Space.PINS)).isEqualTo(count(recovered, Space.ELEMENTS));
             recovered.write(new WriteBatch().put(Space.META, key(1), key(1)), Durability.SYNC);
         }
-    }
-
-    private static String classPath() {
-        return Stream.of(Writer.class, MvStore.class, WriteBatch.class, Cid.class, MVStore.class, Logger.class)
-                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
-                .map(location -> Path.of(location.getPath()).toString())
-                .distinct()
-                .collect(Collectors.joining(File.pathSeparator));
     }
 
     private static int count(OpenDatastore store, Space space) {
