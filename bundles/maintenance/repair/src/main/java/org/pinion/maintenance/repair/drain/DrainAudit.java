@@ -109,7 +109,7 @@ public final class DrainAudit implements AutoCloseable {
         this.cluster = cluster;
         this.scope = scope;
         trash = new TrashPass(parts, peer, cluster, true);
-        listed = scope.everywhere.iterator();
+        listed = scope.everywhere.stream().sorted().iterator();
         pins = parts.scans.pins(group -> group.key().isEverywhere());
         others = witnesses(parts, peer, cluster);
     }
