@@ -20,6 +20,10 @@
   <dependencies>
     <dependency>
       <groupId>org.pinion</groupId>
+      <artifactId>org.pinion.ipld.dag</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.pinion</groupId>
       <artifactId>org.pinion.spi</artifactId>
     </dependency>
     <dependency>

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.buckets.SettingRow.Kind;
 import org.pinion.buckets.api.BucketException;
-import org.pinion.buckets.api.KeyPrefixes;
 import org.pinion.buckets.api.PublicGrant;
+import org.pinion.common.migration.TypedPrefixes;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Role;
@@ -99,14 +99,13 @@ record PublicAccess(BucketSettings settings, Part<LocalPrivacy> privacy, Part<Au
                 .toList();
     }
 
-    /** A grant without the mark {@code literal} is either from {@code buckets set}, or from a policy, whose text has the asterisk. */
     private static String prefixOf(BucketReader reader, BucketRow row, SettingRow.Grant grant) {
-        String meant = KeyPrefixes.parseStored(grant.prefix());
-        if (grant.literal() != null || !grant.reading() || meant.equals(grant.prefix())) {
-            return grant.prefix();
-        }
-        String resource = ":" + row.bucket().name() + "/" + grant.prefix() + "*\"";
-        return BucketSettings.note(reader, row, "s3-policy").orElse("").contains(resource) ? grant.prefix() : meant;
+        return grant.literal() != null || !grant.reading()
+                ? grant.prefix()
+                : TypedPrefixes.ofGrant(
+                        grant.prefix(),
+                        row.bucket().name(),
+                        BucketSettings.note(reader, row, "s3-policy").orElse(""));
     }
 
     private static Optional<SettingRow> find(BucketReader reader, BucketRow row, Kind kind) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.pinion.common.migration.RecordUpgrades;
 import org.pinion.json.PlainJson;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -110,6 +111,7 @@ public final class JsonRecordText implements RecordText {
             throw new IllegalArgumentException("it must be an object with the strings table, key and value");
         }
         String position = fields.get("log_position") instanceof String text ? text : "";
-        return new SavedRecord(new ClusterRecord(table, key, Base64.getDecoder().decode(value)), position);
+        byte[] current = RecordUpgrades.upgrade(table, key, Base64.getDecoder().decode(value));
+        return new SavedRecord(new ClusterRecord(table, key, current), position);
     }
 }

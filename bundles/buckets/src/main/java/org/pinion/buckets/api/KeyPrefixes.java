@@ -29,27 +29,13 @@ public final class KeyPrefixes {
      * @throws ClusterException {@code BAD_REQUEST} if it would open the whole bucket, or is a path or pattern that matches no usual key
      */
     public static String parse(String option, String typed) {
-        if (!isValid(typed)) {
+        if (!typed.matches("(?!s3://)[^/*][^*]*\\*?")) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     option + " is \"" + typed
                             + "\"; give a folder in the bucket without a slash before it, such as media/,"
                             + " or the beginning of keys with one * at its end, such as img-*");
         }
-        return expand(typed);
-    }
-
-    /** Reads a prefix that was stored as it was typed. One that ends with a separator, such as {@code img-}, names no folder. */
-    public static String parseStored(String typed) {
-        boolean isLiteral = typed.endsWith("*") ? !isValid(typed) : typed.matches("(?s)(.*[-_.])?");
-        return isLiteral ? typed : expand(typed);
-    }
-
-    private static boolean isValid(String typed) {
-        return typed.matches("(?!s3://)[^/*][^*]*\\*?");
-    }
-
-    private static String expand(String typed) {
         if (typed.endsWith("*")) {
             return typed.substring(0, typed.length() - 1);
         }

@@ -25,7 +25,8 @@ enum Step {
     CONVERT_LAYOUT_MARKS("converting the marks of its layouts"),
     INDEX_TRASH("indexing the trash"),
     ADD_DOTS_TO_RECORD_LOG("converting the change log of the cluster records"),
-    CONVERT_MEMBER_LIST("converting the list of members");
+    CONVERT_MEMBER_LIST("converting the list of members"),
+    UPGRADE_RECORDS("converting the cluster records");
 
     /** The numbers below it were the formats of 0.4.0 and earlier releases. */
     static final int FIRST = 7;
@@ -53,6 +54,7 @@ enum Step {
             case INDEX_TRASH -> new TrashIndexing(rows).run();
             case ADD_DOTS_TO_RECORD_LOG -> RecordLogDots.add(rows);
             case CONVERT_MEMBER_LIST -> MemberIds.convert(rows);
+            case UPGRADE_RECORDS -> RecordUpgrades.upgradeStored(rows);
         }
     }
 }

@@ -16,7 +16,6 @@ package org.pinion.api.s3;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.pinion.buckets.api.Buckets;
-import org.pinion.buckets.api.KeyPrefixes;
 
 /**
  * The entries with which the record of an access key limits it: {@code BUCKET}, or {@code BUCKET/PREFIX} with a percent-encoded prefix. An
@@ -32,18 +31,11 @@ final class BucketLimits {
 
     /** The value of {@link Buckets#ONLY}. */
     static String toAttribute(List<String> entries) {
-        return entries.stream().map(entry -> normalize(entry).replace("*", "")).collect(Collectors.joining(","));
+        return entries.stream().map(entry -> entry.replace("*", "")).collect(Collectors.joining(","));
     }
 
     /** An entry for people. */
     static String describe(String entry) {
-        return PercentCoding.decode(normalize(entry));
-    }
-
-    private static String normalize(String entry) {
-        String[] halves = entry.split("/", 2);
-        return halves.length == 1 || entry.endsWith("*")
-                ? entry
-                : halves[0] + "/" + encode(KeyPrefixes.parseStored(PercentCoding.decode(halves[1])));
+        return PercentCoding.decode(entry);
     }
 }

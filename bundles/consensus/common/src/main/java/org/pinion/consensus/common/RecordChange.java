@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.migration.RecordUpgrades;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.ClusterRecords;
@@ -131,7 +132,7 @@ public record RecordChange(String table, String key, byte @Nullable [] value, lo
     }
 
     /**
-     * Decodes the next change.
+     * Decodes the next change, with its value in the current format of its table.
      *
      * @throws IllegalArgumentException if it is malformed or beyond a limit
      */
@@ -139,7 +140,12 @@ public record RecordChange(String table, String key, byte @Nullable [] value, lo
         byte[] name = read(in, Varint.readInt(in, MAX_NAME_BYTES));
         long clock = Varint.read(in);
         int length = Varint.readInt(in, ClusterRecords.MAX_VALUE_BYTES + 1);
-        return named(name, length == 0 ? null : read(in, length - 1), clock);
+        RecordChange change = named(name, length == 0 ? null : read(in, length - 1), clock);
+        byte[] value = change.value;
+        return value == null
+                ? change
+                : new RecordChange(
+                        change.table, change.key, RecordUpgrades.upgrade(change.table, change.key, value), clock);
     }
 
     private static byte[] read(ByteBuffer in, int length) {

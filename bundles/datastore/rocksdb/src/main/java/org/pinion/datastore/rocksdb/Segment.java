@@ -14,6 +14,7 @@
 package org.pinion.datastore.rocksdb;
 
 import java.nio.ByteBuffer;
+import org.pinion.common.migration.SegmentEntries;
 
 /**
  * The catalogue's entry for one file of blocks.
@@ -36,8 +37,7 @@ record Segment(
         long live,
         long setAside,
         State state) {
-    /** In the short entry of a segment without a header, which ends with its state: sealed, and its rows may have been lost. */
-    private static final byte UNINDEXED = 'u';
+    private static final int BYTES = 7 * Long.BYTES + 1;
 
     enum State {
         /** Blocks are being appended. A crash drops those beyond the durable length. */
@@ -71,23 +71,17 @@ record Segment(
     }
 
     static Segment decode(long number, byte[] value) {
-        ByteBuffer in = ByteBuffer.wrap(value);
+        ByteBuffer in = ByteBuffer.wrap(value.length < BYTES ? SegmentEntries.upgrade(value) : value);
         long disk = in.getLong();
         long length = in.getLong();
         long durable = in.getLong();
         long live = in.getLong();
-        byte code = in.get();
-        State state = State.of(code);
-        if (in.hasRemaining()) {
-            return new Segment(number, disk, in.getLong(), length, durable, in.getLong(), live, in.getLong(), state);
-        }
-
-        long indexed = state == State.OPEN ? durable : length;
-        return new Segment(number, disk, 0, length, durable, code == UNINDEXED ? 0 : indexed, live, 0, state);
+        State state = State.of(in.get());
+        return new Segment(number, disk, in.getLong(), length, durable, in.getLong(), live, in.getLong(), state);
     }
 
     byte[] encode() {
-        return ByteBuffer.allocate(7 * Long.BYTES + 1)
+        return ByteBuffer.allocate(BYTES)
                 .putLong(disk)
                 .putLong(length)
                 .putLong(durable)

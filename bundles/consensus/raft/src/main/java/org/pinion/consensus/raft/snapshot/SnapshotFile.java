@@ -36,6 +36,7 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Cursors;
+import org.pinion.common.migration.RaftSnapshots;
 import org.pinion.consensus.common.PinChange;
 import org.pinion.consensus.common.PinsetFile;
 import org.pinion.consensus.common.RecordChange;
@@ -58,9 +59,6 @@ import org.pinion.spi.state.internal.PinCodec;
 public final class SnapshotFile {
     private static final int BUFFER_BYTES = 1 << 16;
     private static final int MAX_BATCH = 2000;
-
-    /** A stored file can have this byte after its records. It has no meaning. */
-    private static final int TRAILER = 4;
 
     private SnapshotFile() {}
 
@@ -101,8 +99,7 @@ public final class SnapshotFile {
             if (hasRecords) {
                 checkRecords(in, file, eachRecord);
             }
-            int trailer = in.read();
-            if ((hasRecords && trailer == TRAILER ? in.read() : trailer) >= 0) {
+            if (hasRecords ? !RaftSnapshots.endsAfterRecords(in) : in.read() >= 0) {
                 throw new IOException(file + " is damaged: it has data after its end marker");
             }
         } catch (EOFException | IllegalArgumentException e) {

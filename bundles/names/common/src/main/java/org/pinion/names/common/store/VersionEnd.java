@@ -15,7 +15,6 @@ package org.pinion.names.common.store;
 
 import java.time.Instant;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Says that a version or an attempt has ended. It is a row of its own, so that no concurrent write undoes it.
@@ -40,14 +39,8 @@ public record VersionEnd(String id, Instant time, Cause cause) implements NameRo
         this(id, time, byOwner ? Cause.OWNER : Cause.OTHER);
     }
 
-    /** A row without a cause says only whether the owner has unpinned it. */
     static VersionEnd read(String id, Map<?, ?> row) {
-        Instant time = RowFields.time(row, "time");
-        return Stream.of(Cause.values())
-                .filter(cause -> cause.name().equals(row.get("cause")))
-                .findFirst()
-                .map(cause -> new VersionEnd(id, time, cause))
-                .orElseGet(() -> new VersionEnd(id, time, RowFields.flag(row, "by_owner")));
+        return new VersionEnd(id, RowFields.time(row, "time"), Cause.valueOf(RowFields.text(row, "cause")));
     }
 
     @Override
