@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.adder.AddOutput.Added;
 
@@ -55,11 +56,7 @@ final class AddConfirmation {
             if (System.nanoTime() - deadline >= 0) {
                 throw unconfirmed(root + " is not in the pin set after " + WAIT.toSeconds() + " s");
             }
-            try {
-                // the client has no executors, so it waits on its caller's thread, as commands do between polls
-                Thread.sleep(POLL.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            if (!Waits.pause(POLL)) {
                 throw new InterruptedIOException("interrupted while waiting for the pin of " + root);
             }
         }

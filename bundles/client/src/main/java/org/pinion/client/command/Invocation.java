@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.pinion.common.Waits;
 import org.pinion.spi.config.GoDuration;
 
 /** One run of a command: what its words say, and the time. For one thread. */
@@ -46,10 +47,7 @@ public abstract class Invocation {
 
     /** Sleeps on the command's own thread, between two polls; an interrupt ends the run. */
     public final void pause(Duration time) {
-        try {
-            Thread.sleep(time.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Waits.pause(time)) {
             throw interrupted();
         }
     }

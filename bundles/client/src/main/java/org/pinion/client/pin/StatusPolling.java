@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.pinion.common.Waits;
 import org.pinion.spi.GlobalPinInfo;
 
 /** The pace and the time limit of a wait that polls statuses. For one thread. */
@@ -61,10 +62,7 @@ public final class StatusPolling {
     }
 
     private static void sleep(Duration time) {
-        try {
-            Thread.sleep(Math.max(0, time.toMillis()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Waits.pause(time)) {
             throw new PinWaitException("interrupted", false);
         }
     }

@@ -40,16 +40,9 @@ class CodeRulesTest {
 
     private final JavaClasses code = Bundles.code();
 
-    /** The exceptions poll another process, on the thread of a command or of the client's caller. */
     @Test
     void nobodySleeps() {
-        noClasses()
-                .that()
-                .haveNameNotMatching(
-                        "org\\.pinion\\.(cli\\.follow\\.Pause|client\\.(AddConfirmation|pin\\.StatusPolling|command\\.Invocation))")
-                .should()
-                .callMethodWhere(call("java.lang.Thread", "sleep"))
-                .check(code);
+        noClasses().should().callMethodWhere(call("java.lang.Thread", "sleep")).check(code);
     }
 
     /** Libraries that have threads, Netty and Jetty, make theirs themselves. */

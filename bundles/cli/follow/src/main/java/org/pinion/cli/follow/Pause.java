@@ -13,7 +13,9 @@
  */
 package org.pinion.cli.follow;
 
+import java.time.Duration;
 import org.pinion.cli.launcher.CommandFailed;
+import org.pinion.common.Waits;
 
 /** The pause between two attempts of a command that polls another process. */
 final class Pause {
@@ -26,11 +28,8 @@ final class Pause {
      * @throws CommandFailed if the thread is interrupted
      */
     static void of(long millis, Object awaited) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailed("waiting for " + awaited + ": stopped", stopped);
+        if (!Waits.pause(Duration.ofMillis(millis))) {
+            throw new CommandFailed("waiting for " + awaited + ": stopped");
         }
     }
 }
