@@ -28,11 +28,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
 /** Runs the Start pages as they stand on three machines, with default ports and settings, and replaces only their placeholders. */
+@Isolated("an overloaded machine causes warnings, and the test allows none")
 class FirstClusterTest {
     private static final String PAGE = "start/three-machines.md";
     private static final Pattern LINE = Pattern.compile("(.*?) +# on (.*)");

@@ -56,6 +56,9 @@ class MetricsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** It leaves room beside the blocks that a node may still keep for an earlier class. */
+    private static final long STORAGE_MAX = 100_000_000;
+
     /** What IPFS Cluster tells under these names, and a peer that has an IPFS node inside, too. */
     private static final Set<String> OF_THE_REFERENCE = Set.of(
             "ipfscluster_blocks_added",
@@ -120,9 +123,9 @@ class MetricsTest {
             json.withObject("/observations/metrics")
                     .put("enable_stats", true)
                     .put("prometheus_endpoint", TeamPeer.address(port));
-            json.withObject("/ipfs_connector/embedded").put("storage_max", "100kB");
+            json.withObject("/ipfs_connector/embedded").put("storage_max", "100MB");
         });
-        cluster.peers().forEach(peer -> cluster.awaitFreeSpace(peer, bytes -> bytes <= 100_000));
+        cluster.peers().forEach(peer -> cluster.awaitFreeSpace(peer, bytes -> bytes <= STORAGE_MAX));
         cluster.peer(1).ctlWithInput("content", "add", "-").expectSuccess();
     }
 
@@ -151,11 +154,17 @@ class MetricsTest {
 
     @Test
     void theAvailableBytesEndAtStorageMax() throws Exception {
-        String name = "pinion_datastore_available_bytes ";
-        assertThat(get("http://127.0.0.1:" + PORTS.get(1) + "/metrics").lines().filter(line -> line.startsWith(name)))
-                .singleElement()
-                .satisfies(line -> assertThat(Double.parseDouble(line.substring(name.length())))
-                        .isBetween(99_000.0, 99_999.0));
+        Await.until(
+                "the available and the stored bytes add up",
+                PATIENCE,
+                () -> {
+                    long stored = JSON.readTree(cluster.rpc(cluster.peer(0), "repo/stat"))
+                            .required("RepoSize")
+                            .asLong();
+                    double available = value("pinion_datastore_available_bytes");
+                    return stored > 0 && available + stored == STORAGE_MAX ? "" : available + " and " + stored;
+                },
+                cluster.peer(0)::log);
     }
 
     /** At worst the pin set, the node, the tracker and the sizes each write once, and the first two fsync. */

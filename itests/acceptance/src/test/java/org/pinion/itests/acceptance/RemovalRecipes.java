@@ -66,7 +66,15 @@ interface RemovalRecipes extends OnTutorialCluster {
             intruder.keepShippedSettings().startWithoutWaiting("--bootstrap", a.clusterAddress());
             // A member reports this once it has the peer's pings, which would have admitted it.
             awaitProblem(a, "does not trust " + intruder.id());
-            assertThat(intruder.get("/health/ready").body()).contains("has not admitted this peer");
+            // Its API may open after its first ping.
+            Await.until(
+                    "the intruder knows that it is not admitted",
+                    RaftPeers.LIMIT,
+                    () -> {
+                        String readiness = intruder.get("/health/ready").body();
+                        return readiness.contains("has not admitted this peer") ? "" : "it says: " + readiness;
+                    },
+                    intruder::log);
             assertThat(content.isStoredOn(intruder)).isFalse();
             intruder.stop();
             assertThat(filesWith(intruder, content.text())).isEmpty();

@@ -13,6 +13,8 @@
  */
 package org.pinion.itests.testkit;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -24,6 +26,8 @@ public final class Await {
 
     /** A long wait polls less often, and ends at most 2% later for it. */
     private static final int BACKOFF_DIVISOR = 50;
+
+    private static final double MAX_SLOWDOWN = 3;
 
     private Await() {}
 
@@ -37,11 +41,11 @@ public final class Await {
     /**
      * Returns as soon as the condition holds.
      *
+     * @param deadline for a machine with a free core; other tests and their peers can make it up to three times as long
      * @throws AssertionError at the deadline, with the last reason and {@code details}
      */
     public static void until(String what, Duration deadline, Condition condition, Supplier<String> details) {
         long start = System.nanoTime();
-        long end = start + deadline.toNanos();
         String last;
         do {
             long began = System.nanoTime();
@@ -57,8 +61,14 @@ public final class Await {
             long now = System.nanoTime();
             long backoff = Math.max(now - began, (now - start) / BACKOFF_DIVISOR);
             LockSupport.parkNanos(Math.max(PAUSE.toNanos(), Math.min(backoff, MAX_PAUSE.toNanos())));
-        } while (System.nanoTime() < end);
+        } while (System.nanoTime() - start < deadline.toNanos() * slowdown());
         throw new AssertionError(
                 "not within " + deadline.toSeconds() + " s: " + what + "; last seen: " + last + "\n" + details.get());
+    }
+
+    /** How many threads share each core. */
+    private static double slowdown() {
+        OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+        return Math.max(1, Math.min(system.getSystemLoadAverage() / system.getAvailableProcessors(), MAX_SLOWDOWN));
     }
 }
