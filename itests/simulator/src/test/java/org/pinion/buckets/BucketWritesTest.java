@@ -41,6 +41,7 @@ import org.pinion.buckets.api.StoredObject;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
+import org.pinion.itests.testkit.LongRun;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
@@ -371,6 +372,7 @@ class BucketWritesTest {
     @CsvSource({"CRDT,0", "CRDT,1", "CRDT,2", "RAFT,0", "RAFT,1", "RAFT,2"})
     @Tag("slow")
     void aCrashBetweenAnyTwoStepsLosesNoAcknowledgedCopyAndLeavesNothingElse(Mode mode, int victim) {
+        LongRun.requireUnless(victim == (mode == Mode.CRDT ? 1 : 0));
         start(mode, 3);
         List<Integer> acknowledged = new ArrayList<>();
         List<Integer> numbers = new ArrayList<>();

@@ -17,11 +17,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.simulator.SeedRange;
+import org.pinion.itests.testkit.LongRun;
 
 /** {@code -Dpinion.bucket.seeds=N} runs more seeds, and {@code -Dpinion.bucket.seed=N} starts at another one. */
 class RandomBucketsTest {
     private static final long FIRST = Long.getLong("pinion.bucket.seed", 0);
-    private static final long END = FIRST + Long.getLong("pinion.bucket.seeds", 40);
+    private static final long END = FIRST + Long.getLong("pinion.bucket.seeds", LongRun.isOn() ? 40 : 8);
     private static final long END_OF_QUICK = Math.min(FIRST + 2, END);
 
     @Test

@@ -17,11 +17,12 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.simulator.SeedRange;
+import org.pinion.itests.testkit.LongRun;
 
 /** {@code -Dpinion.restore.seeds=N} runs more seeds, and {@code -Dpinion.restore.seed=N} starts at another one. */
 class RandomRestoreTest {
     private static final long FIRST = Long.getLong("pinion.restore.seed", 0);
-    private static final long END = FIRST + Long.getLong("pinion.restore.seeds", 20);
+    private static final long END = FIRST + Long.getLong("pinion.restore.seeds", LongRun.isOn() ? 20 : 6);
     private static final long END_OF_QUICK = Math.min(FIRST + 2, END);
 
     @Test

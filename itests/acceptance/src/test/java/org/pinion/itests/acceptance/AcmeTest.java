@@ -41,11 +41,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Certificates from a real ACME server. The second case continues with the peer that has got no certificate in the first. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest
 class AcmeTest {
     private static final String NAME = "ipfs1.pinion.test";
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Broken and hostile adds: a clear answer, nothing pinned, and the peer goes on. */
@@ -238,6 +239,7 @@ class AddBadInputTest {
     }
 
     @Test
+    @LongTest
     void hundredThousandPartsAreAFolder() throws Exception {
         AddRequest.Answer answer = AddRequest.send(peer.apiPort(), "no-pin=true", out -> {
             for (int i = 0; i < 100_000; i++) {
@@ -382,6 +384,7 @@ class AddBadInputTest {
     }
 
     @Test
+    @LongTest
     void slowClientsTakeTheSlotsOfAddsButNotThePeer() throws Exception {
         List<Socket> slow = new ArrayList<>();
         try {

@@ -44,6 +44,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.json.model.content.BlockLookup;
@@ -51,6 +52,7 @@ import org.pinion.json.model.content.FoundBlocks;
 
 /** What a running peer makes of content has the CIDs that Kubo gives, and is pinned. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest
 class AddCidsTest {
     @TempDir
     static Path folder;

@@ -24,18 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 
 /** A bucket is put back as it was before a bad {@code rclone sync}. {@code -Dpinion.sync.files=N} sets its size. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class BadSyncTest {
     private static final int FILES = Integer.getInteger("pinion.sync.files", 10_000);
     private static final int ADDED = 10;

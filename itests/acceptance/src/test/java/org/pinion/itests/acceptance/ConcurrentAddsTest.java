@@ -36,21 +36,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** More clients add at one peer than it and the holders have streams. */
 @UsesSharedCluster({SharedClusters.Kind.CRDT, SharedClusters.Kind.RAFT})
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class ConcurrentAddsTest {
     private static final int CLIENTS = 120;
     private static final int FILES = 500;

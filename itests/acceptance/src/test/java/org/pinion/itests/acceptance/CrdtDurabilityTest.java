@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.FakeTime;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The guarantees under CRDT, checked against the stored bytes. The cases take turns on five peers, and the last ones shrink the cluster. */
@@ -50,6 +51,7 @@ class CrdtDurabilityTest {
 
     @Test
     @Order(1)
+    @LongTest
     void anOperatorOnlyAddsAndRemovesMachines() throws Exception {
         new SelfHealingScenario(cluster).run();
     }
@@ -70,6 +72,7 @@ class CrdtDurabilityTest {
 
     @Test
     @Order(4)
+    @LongTest
     void aWrongClockHarmsNobody() throws Exception {
         Optional<Path> library = FakeTime.library();
         assumeTrue(library.isPresent(), "needs libfaketime");

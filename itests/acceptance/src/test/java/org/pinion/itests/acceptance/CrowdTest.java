@@ -14,16 +14,13 @@
 package org.pinion.itests.acceptance;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.crowd.CrowdNode;
 import org.pinion.itests.testkit.crowd.CrowdScenarios;
 import org.pinion.itests.testkit.crowd.NodeSetup;
 
 /** The embedded node among 250 hosts, a tenth of them dead. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class CrowdTest extends CrowdScenarios {
     @Override
     protected CrowdNode start(Path folder, NodeSetup setup) {

@@ -32,11 +32,11 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PowerLoss;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TeamPeer;
@@ -49,10 +49,7 @@ import org.pinion.itests.testkit.contract.ScanResult;
  * run in order, and later ones need the earlier ones.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class DamagedStoreTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 
@@ -96,6 +97,7 @@ class DeployTest {
     }
 
     @Test
+    @LongTest
     void ansibleFindsNothingWrongWithTheRole() {
         check("ansible-lint", "cd ansible && ansible-lint --offline --strict");
     }
@@ -198,6 +200,7 @@ class DeployTest {
     }
 
     @Test
+    @LongTest
     void theRoleGivesAllHostsOneSecretAndRefusesAnEmptyOne() throws IOException {
         assumeTrue(script("type ansible-playbook").exitCode() == 0, "needs ansible-playbook");
 
@@ -244,6 +247,7 @@ class DeployTest {
     }
 
     @Test
+    @LongTest
     void theRoleStopsAllPeersOfAReleaseBeforeTheSafeDefaultsOrNone() throws IOException {
         assumeTrue(script("type ansible-playbook").exitCode() == 0, "needs ansible-playbook");
 

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.LongRun;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
@@ -47,7 +48,7 @@ import org.pinion.itests.testkit.TestPeer;
  */
 final class DurabilityScenario implements AutoCloseable {
 
-    private static final boolean LONG = Boolean.getBoolean("pinion.long");
+    private static final boolean LONG = LongRun.isOn();
     private static final int MAX_CONTENTS = 8;
     private static final int PACKED_OFFSET = 9_500_000;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.LastSharedUser;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
@@ -30,6 +31,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 /** Three real peers serve users and a name, swap components, and then replace the copies of a peer that they have lost. */
 @UsesSharedCluster({SharedClusters.Kind.CRDT, SharedClusters.Kind.RAFT})
 @LastSharedUser
+@LongTest
 class FeaturesTogetherTest {
     @TempDir
     Path folder;

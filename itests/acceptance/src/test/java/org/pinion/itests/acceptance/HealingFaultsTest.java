@@ -31,12 +31,12 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.FakeTime;
 import org.pinion.itests.testkit.Links;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
@@ -45,7 +45,7 @@ import org.pinion.itests.testkit.TestPeer;
  * Four real peers are drained and repaired under faults, and every byte is read back. All their connections pass relays
  * that can be cut. With libfaketime, one clock is an hour ahead and one an hour behind throughout.
  */
-@EnabledIfSystemProperty(named = "pinion.long", matches = "true")
+@LongTest
 class HealingFaultsTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -34,11 +34,11 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -176,7 +176,7 @@ class HealthTest {
 
     @Test
     @Order(6)
-    @EnabledIfSystemProperty(named = "pinion.long", matches = "true", disabledReason = "waits for half a minute")
+    @LongTest
     void aPeerThatRestartsAtAnotherAddressWhileItsOldConnectionLingersIsNoDuplicate() throws Exception {
         Program.run(
                         Map.of(),

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
@@ -34,6 +35,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** {@code ipfs gc} says what it has kept, and the commands that it prints erase that. */
 @UsesSharedCluster({SharedClusters.Kind.CRDT, SharedClusters.Kind.RAFT})
+@LongTest
 class KeptContentTest {
     private static final Random RANDOM = new Random(7);
 

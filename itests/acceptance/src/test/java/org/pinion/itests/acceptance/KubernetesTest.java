@@ -28,16 +28,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** What etc/deploy/kubernetes has. */
+@LongTest
 class KubernetesTest {
     private static final Path FILES =
             Path.of("..", "..", "etc", "deploy", "kubernetes").toAbsolutePath().normalize();
@@ -175,10 +176,7 @@ class KubernetesTest {
 
     /** The page's commands, then fewer peers: on a machine of Kubernetes with containers of the image. */
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes four minutes; ./pinion test --long has it")
+    @LongTest
     void podsBecomeAClusterAndTheLastOneGoesWithoutItsPins() throws IOException {
         assumePrograms("etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl containerd coredns");
         Optional<Containers> containers = Containers.in(folder);
@@ -217,10 +215,7 @@ class KubernetesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes up to a minute; ./pinion test --long has it")
+    @LongTest
     void aPeerGoesWhenOthersHaveItsPins() throws IOException {
         try (TestCluster cluster =
                 TestCluster.of(3, folder, json -> ((ObjectNode) json.get("cluster")).put("disable_repinning", true))) {

@@ -29,18 +29,15 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.FakeTime;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
 /** Runs the pages from nothing to a laptop's S3 clients and browser, on four machines, and replaces only their placeholders. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes; ./pinion test --long has it")
+@LongTest
 class LaptopTest {
     private static final String CLUSTER = "start/three-machines.md";
     private static final String PAGE = "start/laptop.md";

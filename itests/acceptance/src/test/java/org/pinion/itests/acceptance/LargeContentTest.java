@@ -25,6 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -32,6 +33,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Content that is large enough for segments, between the embedded nodes of two peers. */
 @UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
+@LongTest
 class LargeContentTest {
     private static final int BYTES = 48 << 20;
 

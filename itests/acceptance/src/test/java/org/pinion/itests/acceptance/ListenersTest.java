@@ -36,6 +36,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** How the APIs of a peer are reached: HTTP/2, IPv6, long lines, many connections. */
@@ -132,6 +133,7 @@ class ListenersTest {
     }
 
     @Test
+    @LongTest
     void aPeerHasRoomForAllConnectionsThatItTakes() throws IOException {
         List<Socket> open = new ArrayList<>();
         byte[] request = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII);

@@ -33,6 +33,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.SharedClusters;
@@ -43,6 +44,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 /** Under CRDT, content reaches its holders and survives whatever changes its allocations. */
 @UsesSharedCluster(SharedClusters.Kind.CRDT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest
 class MovingContentTest {
     private static final Random RANDOM = new Random(1);
     private static final Map<TestPeer, Integer> METRICS_PORTS = new HashMap<>();

@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
@@ -40,10 +40,7 @@ import org.pinion.itests.testkit.Program;
  * The files for Kubernetes and Docker, as their own tools read them: entry point, variables, names and folders of each
  * container, in namespaces. Needs root, and neither a cluster nor a container runtime.
  */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes two minutes; ./pinion test --long has it")
+@LongTest
 class NamespacesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

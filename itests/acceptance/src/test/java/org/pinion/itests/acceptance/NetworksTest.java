@@ -21,15 +21,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.LongTest;
 
 /** Real peers behind NAT and in private networks. Needs root and nftables. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes; ./pinion test --long has it")
+@LongTest
 class NetworksTest {
     private static final String PEERS = """
             trap 'echo "failed: $BASH_COMMAND" >&2; tail -n 20 ./*.log >&2' ERR

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TeamPeer;
@@ -185,6 +186,7 @@ class NightlyJobTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RAFT", "WITH_USERS"})
+    @LongTest
     void concurrentRunsLeaveTheContentOfOneThatSucceeded(SharedClusters.Kind kind, SharedClusters shared)
             throws IOException {
         use(shared, kind);

@@ -26,16 +26,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 
 /** What ./pinion package makes, installed on a system without Java. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes three minutes; ./pinion test --long has it")
+@LongTest
 class PackagesTest {
     private static final Path PACKAGES = Path.of("..", "..", "karaf-assembly", "packages", "target", "packages")
             .normalize();

@@ -30,10 +30,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.TestPeer;
@@ -56,10 +56,7 @@ class RaftFaultsTest {
 
     /** The flag was left in the command line of their services, and one is up before the peer that it names. */
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes half a minute: ./pinion test --long")
+    @LongTest
     void membersThatAllStartAgainWithBootstrapAreTheClusterThatTheyWere() throws Exception {
         try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
             TestPeer first = peers.all().get(0);
@@ -84,10 +81,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes a minute: ./pinion test --long")
+    @LongTest
     void aRollingRestartCostsClientsNoErrorAndNoSecond() throws Exception {
         try (RaftPeers peers = RaftPeers.of(3, folder, json -> {}).start()) {
             for (TestPeer next : peers.all()) {
@@ -99,10 +93,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes a minute: ./pinion test --long")
+    @LongTest
     void aFollowerThatWasCutOffForTenThousandEntriesHasThemSoonAfter() throws Exception {
         try (Links links = new Links();
                 RaftPeers peers =
@@ -159,10 +150,7 @@ class RaftFaultsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes a minute: ./pinion test --long")
+    @LongTest
     void theOthersGoOnWhenTheLeadersDiskIsFullAndItGetsWhatItMissedWhenThereIsRoom() throws Exception {
         List<Optional<SmallDisk>> mounted = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

@@ -26,10 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
+import org.pinion.itests.testkit.LongRun;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PowerLoss;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
@@ -39,12 +40,9 @@ import org.pinion.itests.testkit.TestPeer;
  * Whatever happens to three peers under Raft, what their clients saw of each pin is linearizable. The short form has each fault once;
  * the long form goes on with random ones, which {@code -Dpinion.seed=N} repeats.
  */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class RaftHistoryTest {
-    private static final boolean LONG = Boolean.getBoolean("pinion.long");
+    private static final boolean LONG = LongRun.isOn();
 
     /** Less than network_timeout, which a write would take if it waited for the old leader. */
     private static final Duration NEW_LEADER = Duration.ofSeconds(9);

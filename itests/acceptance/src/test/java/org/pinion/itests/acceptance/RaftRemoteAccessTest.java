@@ -13,11 +13,13 @@
  */
 package org.pinion.itests.acceptance;
 
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** Remote access under Raft. */
 @UsesSharedCluster(SharedClusters.Kind.RAFT)
+@LongTest
 class RaftRemoteAccessTest extends RemoteAccessCases {
     RaftRemoteAccessTest(SharedClusters shared) {
         super(shared.raft());

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
@@ -26,6 +27,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** A Raft cluster that admits only invited or listed peers changes its code, and one that trusts everybody refuses to. */
 @UsesSharedCluster(SharedClusters.Kind.RAFT)
+@LongTest
 class RaftRolloutsTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String GREETER =

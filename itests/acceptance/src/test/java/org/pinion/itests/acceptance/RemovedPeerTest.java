@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
@@ -33,10 +33,7 @@ import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.TestTrash;
 
 /** A removed peer tries to come back, on real peers. The simulator and the tests of invitations have the variants. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes a minute: ./pinion test --long")
+@LongTest
 class RemovedPeerTest {
     @TempDir
     Path folder;

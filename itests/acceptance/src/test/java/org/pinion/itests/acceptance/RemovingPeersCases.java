@@ -24,8 +24,8 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -118,10 +118,7 @@ abstract class RemovingPeersCases {
 
     @Test
     @Order(4)
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "waits for a stalled drain: ./pinion test --long")
+    @LongTest
     void aPeerIsNotRemovedWhileTheOthersHaveNoRoomForItsContent() throws Exception {
         TestPeer leaving = cluster.peer(1);
         cluster.peers().forEach(TestPeer::stop);

@@ -27,11 +27,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
@@ -40,10 +40,7 @@ import org.pinion.itests.testkit.TestPeer;
  * No machine is special: members, policy, users, webhooks and the key of a site outlive each machine, and with a backup and the
  * recovery secret all of them. No peer is ever open to a client without a token.
  */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class ReplacedMachinesTest {
     private static final String RECOVERY_SECRET = "CLUSTER_RECOVERY_SECRET";
     private static final String WRONG_SECRET = "ab".repeat(32);

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -48,10 +48,7 @@ class ReplacedPinsetTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "as under Raft: ./pinion test --long")
+    @LongTest
     void aResyncFromNothingAndDisasterRecoveryUnderCrdtKeepTheOnlyCopies() throws Exception {
         startCrdtCluster();
 

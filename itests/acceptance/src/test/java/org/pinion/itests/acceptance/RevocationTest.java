@@ -37,6 +37,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Links;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.RunningNode;
@@ -239,6 +240,7 @@ class RevocationTest {
 
         @Test
         @Order(3)
+        @LongTest
         void anOldBackupThatIsImportedOfflineUndoesNoRevocation() throws Exception {
             peers.all().forEach(TestPeer::stop);
             if (!raft) {

@@ -20,16 +20,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The Kubernetes script {@code scale-down.sh} removes real peers, which a stand-in for kubectl presents as pods. */
-@EnabledIfSystemProperty(named = "pinion.long", matches = "true")
+@LongTest
 class ScaleDownTest {
     private static final String KUBECTL = """
             kubectl() {

@@ -52,6 +52,7 @@ import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.PseudoTerminal;
 import org.pinion.itests.testkit.Rest;
@@ -64,6 +65,7 @@ import org.pinion.itests.testkit.TestPeer;
  * history for them. Commands and secret settings are read from the peer, and a sensitive endpoint that is never called fails the test.
  */
 @Timeout(420)
+@LongTest
 class SecretsInLogsTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PASSWORD = "plantedPassword";

@@ -24,6 +24,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.acceptance.ContentCluster.Content;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
@@ -31,6 +32,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The life of a disk in a running peer. */
 @UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
+@LongTest
 class SeveralDisksTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MEGABYTE = 1_000_000;

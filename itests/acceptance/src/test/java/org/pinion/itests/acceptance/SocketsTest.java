@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 
@@ -33,10 +33,7 @@ import org.pinion.itests.testkit.Program;
  * Nothing listens or sends beyond what the settings say. Each command runs in namespaces of its own, whose network card has an address
  * and a default route and leads nowhere. strace records the sockets, and the card counts the packets.
  */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class SocketsTest {
     private static final Duration LIMIT = Duration.ofMinutes(8);
     private static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -114,6 +115,7 @@ class StoredDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
+    @LongTest
     void usersRequestsNamesAndTheTrashOfTheThirdReleaseOpenWhole(String consensus) throws Exception {
         String requested = "QmWo2F8Udwswm9pcPM5Sx7PNt3G3PVaxAKBC5BrsVEpv5d";
         String trashed = "QmTvTgu7DFKCRQPjQen2E1hxvf3TqVw9qs8toN9V49dFJD";

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongRun;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TeamPeer;
@@ -62,6 +63,7 @@ class StoredReleasesTest {
     })
     void aStoredPeerHasAllItsContentAndTakesItsOwnBackup(String archive, boolean hasBuckets, boolean hasPlugin)
             throws Exception {
+        LongRun.requireUnless(archive.endsWith("6667384f6") || archive.equals("crdt-71acb04"));
         try (TestPeer unpacked = new TestPeer("old", Files.createDirectory(folder.resolve("peer")))) {
             peer = unpacked;
             start(archive);

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Children;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
@@ -51,6 +52,7 @@ import org.pinion.itests.testkit.TestPeer;
  * share two peers. Two cases stop one each, so they are ordered.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest
 class SurroundingsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -34,6 +35,7 @@ import org.pinion.itests.testkit.TestTrash;
 
 /** The runbook that switches a peer from Kubo to the embedded node, in a cluster of two, with a real Kubo. */
 @Tag("kubo")
+@LongTest
 class SwitchToEmbeddedRunbookTest {
     @TempDir
     Path folder;

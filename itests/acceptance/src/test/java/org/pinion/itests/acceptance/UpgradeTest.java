@@ -32,12 +32,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongRun;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
@@ -66,10 +67,7 @@ class UpgradeTest {
     private TokenClient admin;
 
     @Test
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes a minute: ./pinion test --long")
+    @LongTest
     void fromThisVersionToItself() throws Exception {
         upgradeFrom(Program.distribution(), false, (json, peerFolder) -> {});
     }
@@ -77,15 +75,13 @@ class UpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
     void fromAnEarlierVersion(String consensus) throws Exception {
+        LongRun.requireUnless(consensus.equals("raft"));
         upgradeFrom(earlier(), consensus.equals("raft"), (json, peerFolder) -> {});
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
-    @EnabledIfSystemProperty(
-            named = "pinion.long",
-            matches = "true",
-            disabledReason = "takes two minutes: ./pinion test --long")
+    @LongTest
     void aPrivateClusterKeepsItsContentAndGetsPrivacyMarksOnItsDataDisks(String consensus) throws Exception {
         List<Path> disks = new ArrayList<>();
 

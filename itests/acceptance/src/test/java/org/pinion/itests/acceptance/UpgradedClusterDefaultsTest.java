@@ -16,14 +16,11 @@ package org.pinion.itests.acceptance;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 
 @EnabledIfEnvironmentVariable(named = "PINION_EARLIER", matches = ".+")
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class UpgradedClusterDefaultsTest extends DefaultsScenario {
     @BeforeAll
     void followTheTutorialWithTheLastReleaseAndUpgrade(@TempDir Path folder) {

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +46,7 @@ import org.pinion.itests.acceptance.ContentCluster.Content;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.CuttingProxy;
 import org.pinion.itests.testkit.DiskFaults;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
@@ -55,10 +55,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 /** Incremental and resumed uploads of ctl to three real peers. */
 @UsesSharedCluster(SharedClusters.Kind.CRDT)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class UploadsTest {
     private static final String WITH_ATTRIBUTES = "-w --cid-version 1 --inline --preserve-mode --preserve-mtime";
     private static final int MEGABYTE = 1 << 20;

@@ -25,12 +25,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Runs the commands of docs/start/workshop.md on two peers. */
 @Tag("slow")
+@LongTest
 class WorkshopTest {
     private static final String PAGE = "start/workshop.md";
     private static final Duration LIMIT = Duration.ofSeconds(60);

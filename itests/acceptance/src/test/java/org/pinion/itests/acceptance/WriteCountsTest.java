@@ -40,6 +40,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pinion.itests.testkit.Links;
 import org.pinion.itests.testkit.Lockstep;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TeamPeer;
@@ -50,6 +51,7 @@ import org.pinion.itests.testkit.TestPeer;
  * raise a count, so each count is the lowest of several PUTs.
  */
 @Execution(ExecutionMode.SAME_THREAD)
+@LongTest
 class WriteCountsTest {
     private static final int PEERS = 3;
     private static final int CLIENTS = 32;

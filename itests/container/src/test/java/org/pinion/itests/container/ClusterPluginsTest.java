@@ -30,9 +30,9 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
@@ -40,10 +40,7 @@ import org.pinion.itests.testkit.TestPeer;
 
 /** Plugins and swaps on three real peers, and on one that joins later. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class ClusterPluginsTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String OWN_FOLDER = "java.nio.file.Path.of(System.getProperty(\"pinion.dir\"))";
@@ -207,6 +204,7 @@ class ClusterPluginsTest {
 
     @Test
     @Order(3)
+    @LongTest
     void aKarIsUpdatedRolledBackAndReachesANewPeerWhilePinsArrive() throws Exception {
         try (TestPeer late = new TestPeer("peer3", folder.resolve("peer3"));
                 PinStorm pins = new PinStorm(

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -139,6 +140,7 @@ class DeploymentsTest {
     /** First, so that the shell has to install the deployers. */
     @Test
     @Order(1)
+    @LongTest
     void featuresFromTheShellOutlastARebuiltCacheAndOneThatIsGoneIsAProblem() throws Exception {
         host.shell("kar:install "
                 + kar("packed", "from a KAR", plugin -> plugin)

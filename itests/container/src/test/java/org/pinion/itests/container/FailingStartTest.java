@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
@@ -52,6 +53,7 @@ class FailingStartTest {
     }
 
     @Test
+    @LongTest
     void aComponentThatBlocksEndsTheProcessWhenItsTimeIsOver() {
         BadBundle bundle = new BadBundle(folder, "sleeper")
                 .activating("Object never = new Object(); synchronized (never) { never.wait(); }");
@@ -65,6 +67,7 @@ class FailingStartTest {
     }
 
     @Test
+    @LongTest
     void aBundleWithoutAPackageThatItNeedsEndsTheProcessWhenItsTimeIsOver() {
         BadBundle bundle = new BadBundle(folder, "hermit").importing("org.nowhere");
         try (TestPeer peer = peerWith(bundle, "hermit")) {

@@ -20,10 +20,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Plugins that never return and ignore interrupts. Their threads stay until the peer ends, so it cannot be a shared one. */
+@LongTest
 class HangingPluginsTest {
     @TempDir
     Path folder;

@@ -25,12 +25,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.ManualSection;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** One cluster with a peer of each profile but {@code full}, which all other tests use. */
+@LongTest
 class ProfilesTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String CID = "bafkqaaa";

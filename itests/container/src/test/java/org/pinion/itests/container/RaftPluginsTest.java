@@ -20,14 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A private Raft cluster of a founder and an invited peer installs a plugin and swaps a component. */
-@EnabledIfSystemProperty(named = "pinion.long", matches = "true", disabledReason = "./pinion test --long has it")
+@LongTest
 class RaftPluginsTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -24,6 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestCluster;
@@ -73,6 +74,7 @@ class SlowStartTest {
 
     /** One test, because the restart needs a peer that has run before. */
     @Test
+    @LongTest
     void withCrdtOnRocksDbEveryTypeMayOutlastAllTimeoutsAndARestartIsClosedUntilTheDatastoreOpens() throws Exception {
         try (TestPeer peer = new TestPeer("slow", folder.resolve("peer"))) {
             everyTypeOfComponentMayOutlastAllTimeouts(peer, "crdt", CRDT, "rocksdb", ROCKSDB);

@@ -21,21 +21,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A follower beside a Kubo that has pins of its own. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class FollowerKuboTest {
     private static final String PROGRAM = "ipfs-cluster-follow";
 

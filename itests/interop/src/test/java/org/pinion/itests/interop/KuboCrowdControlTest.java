@@ -17,14 +17,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.crowd.CrowdNetwork;
 import org.pinion.itests.testkit.crowd.CrowdNode;
 import org.pinion.itests.testkit.crowd.CrowdScenarios;
 import org.pinion.itests.testkit.crowd.NodeSetup;
 
 /** The control of the crowd's scenarios: Kubo in our node's place. It tests the crowd, not the product. */
-@EnabledIfSystemProperty(named = "pinion.long", matches = "true")
+@LongTest
 class KuboCrowdControlTest extends CrowdScenarios {
     /** Kubo provides by regions of the key space, and gives a sixth of the records to fewer than ten of the closest. */
     @Override

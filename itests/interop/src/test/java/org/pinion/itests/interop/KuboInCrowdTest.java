@@ -19,19 +19,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.crowd.Crowd;
 import org.pinion.itests.testkit.crowd.CrowdNode;
 import org.pinion.itests.testkit.crowd.NodeSetup;
 
 /** The embedded node and Kubo find each other's content through a crowd, without being told of each other. */
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class KuboInCrowdTest {
     private static final Duration DEADLINE = Duration.ofSeconds(90);
     private static final int LEAVES = 100;

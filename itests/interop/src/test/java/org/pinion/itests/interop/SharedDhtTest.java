@@ -25,20 +25,17 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The embedded node as a server in a DHT with Kubo daemons on loopback. It is the only server in the first case. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@EnabledIfSystemProperty(
-        named = "pinion.long",
-        matches = "true",
-        disabledReason = "takes minutes: ./pinion test --long")
+@LongTest
 class SharedDhtTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.NodePackages;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TeamPeer;
@@ -144,6 +145,7 @@ class TeamClientsTest {
     }
 
     @Test
+    @LongTest
     void aUsersRequestsPassThePublicComplianceSuite() throws IOException {
         NodePackages.nodeOrSkip("programs for Node against a running peer");
         ComplianceSuite.assertPasses(folder.resolve("compliance"), team.servicePort(), team.addUser("suite", "own"));

@@ -16,11 +16,12 @@ package org.pinion.itests.simulator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pinion.itests.testkit.LongRun;
 
 /** {@code -Dpinion.seeds=N} runs more seeds, and {@code -Dpinion.seed=N} starts at another one. */
 class RandomRunsTest {
     private static final long FIRST = Long.getLong("pinion.seed", 0);
-    private static final long END = FIRST + Long.getLong("pinion.seeds", 200);
+    private static final long END = FIRST + Long.getLong("pinion.seeds", LongRun.isOn() ? 200 : 64);
     private static final long END_OF_QUICK = Math.min(FIRST + 8, END);
 
     @Test

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pinion.itests.testkit.LongRun;
 
 /** Mutation tests leave this class out, because the other JVM runs the code without the mutation. */
 @Tag("slow")
@@ -37,7 +38,7 @@ class RepeatedRunTest {
                 System.getProperty("java.class.path"),
                 RandomRun.class.getName()));
         List<String> lines = new ArrayList<>();
-        for (long seed = 0; seed < 8; seed++) {
+        for (long seed = 0; seed < (LongRun.isOn() ? 8 : 4); seed++) {
             command.add(Long.toString(seed));
             // A step that quotes a notice can have several lines.
             RandomRun.run(seed).stream().flatMap(String::lines).forEach(lines::add);

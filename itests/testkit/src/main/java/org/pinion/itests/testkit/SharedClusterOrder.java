@@ -30,7 +30,7 @@ public final class SharedClusterOrder implements ClassOrderer {
     /** After the classes that also use the next cluster, and before those that use only that one. */
     private static final double LAST_USER_OFFSET = 0.75;
 
-    /** The top-level classes of the run. JUnit shows them to an orderer, but not to an extension. */
+    /** The top-level classes that will run. JUnit shows them to an orderer, but not to an extension. */
     private static volatile List<Class<?>> planned = List.of();
 
     /** JUnit calls this if {@code junit.jupiter.testclass.order.default} names the class. */
@@ -40,6 +40,7 @@ public final class SharedClusterOrder implements ClassOrderer {
     public void orderClasses(ClassOrdererContext context) {
         context.getClassDescriptors().sort(Comparator.comparingDouble(SharedClusterOrder::position));
         List<Class<?>> classes = context.getClassDescriptors().stream()
+                .filter(testClass -> LongRun.isOn() || !testClass.isAnnotated(LongTest.class))
                 .<Class<?>>map(ClassDescriptor::getTestClass)
                 .toList();
         if (classes.stream().anyMatch(testClass -> testClass.getEnclosingClass() == null)) {

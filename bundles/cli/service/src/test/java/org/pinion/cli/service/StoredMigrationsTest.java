@@ -61,15 +61,17 @@ class StoredMigrationsTest {
     /** A store never reorders writes, so a crash that loses the last ones leaves the same rows as an earlier failure. */
     @ParameterizedTest
     @MethodSource("archives")
-    void aMigrationThatStopsAfterAnyBatchEndsWithTheSameRows(String archive, @TempDir Path folder) throws Exception {
+    void aMigrationThatStopsAfterAnyBatchOrIsKilledHalfwayEndsWithTheSameRows(String archive, @TempDir Path folder)
+            throws Exception {
         Path data = unpack(archive, folder);
+        AtomicInteger writes = new AtomicInteger();
+        List<String> expected;
         try (OpenDatastore stored = open(data);
                 OpenDatastore whole = copyOf(stored, folder.resolve("whole"))) {
-            AtomicInteger writes = new AtomicInteger();
             migrate(failingAfter(Integer.MAX_VALUE, whole, writes));
             assertThat(writes).hasValueGreaterThan(2);
             assertThat(Migrations.formatOf(whole, archive)).isEqualTo(Migrations.LAST);
-            List<String> expected = rows(whole);
+            expected = rows(whole);
 
             for (int written = 0; written < writes.get(); written++) {
                 try (OpenDatastore store = copyOf(stored, folder.resolve("copy" + written))) {
@@ -84,20 +86,18 @@ class StoredMigrationsTest {
             migrate(whole);
             assertThat(rows(whole)).as("after a salvage has lost the number").isEqualTo(expected);
         }
+
+        killMigration(data, writes.get() / 2, folder);
+
+        try (OpenDatastore stored = open(data)) {
+            assertThat(Migrations.formatOf(stored, archive)).isLessThan(Migrations.LAST);
+            migrate(stored);
+            assertThat(rows(stored)).as("after the kill").isEqualTo(expected);
+        }
     }
 
-    @ParameterizedTest
-    @MethodSource("archives")
-    void aMigrationThatIsKilledHalfwayEndsWithTheSameRows(String archive, @TempDir Path folder) throws Exception {
-        Path data = unpack(archive, folder);
-        AtomicInteger writes = new AtomicInteger();
-        List<String> expected;
-        try (OpenDatastore stored = open(data);
-                OpenDatastore whole = copyOf(stored, folder.resolve("whole"))) {
-            migrate(failingAfter(Integer.MAX_VALUE, whole, writes));
-            expected = rows(whole);
-        }
-
+    private static void killMigration(Path data, int afterBatches, Path folder)
+            throws IOException, InterruptedException {
         Process migration = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
@@ -106,7 +106,7 @@ class StoredMigrationsTest {
                         "-Dpinion.root=" + System.getProperty("pinion.root"),
                         HangingMigration.class.getName(),
                         data.toString(),
-                        Integer.toString(writes.get() / 2))
+                        Integer.toString(afterBatches))
                 .redirectErrorStream(true)
                 .start();
         try {
@@ -116,12 +116,6 @@ class StoredMigrationsTest {
         } finally {
             migration.toHandle().destroyForcibly();
             migration.waitFor();
-        }
-
-        try (OpenDatastore stored = open(data)) {
-            assertThat(Migrations.formatOf(stored, archive)).isLessThan(Migrations.LAST);
-            migrate(stored);
-            assertThat(rows(stored)).isEqualTo(expected);
         }
     }
 

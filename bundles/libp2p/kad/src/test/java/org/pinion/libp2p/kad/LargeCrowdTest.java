@@ -23,12 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.crowd.Crowd;
 import org.pinion.itests.testkit.crowd.CrowdPeer;
 import org.pinion.libp2p.api.Host;
@@ -38,7 +38,7 @@ import org.pinion.libp2p.api.Routing;
 import org.pinion.libp2p.api.RoutingSettings;
 import org.pinion.libp2p.api.RoutingSettings.Mode;
 
-@EnabledIfSystemProperty(named = "pinion.long", matches = "true")
+@LongTest
 @Tag("slow")
 class LargeCrowdTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
