@@ -27,6 +27,9 @@ public final class Await {
     /** A long wait polls less often, and ends at most 2% later for it. */
     private static final int BACKOFF_DIVISOR = 50;
 
+    /** A shorter deadline may be what a test asserts, for example that something ends before a timeout. */
+    private static final Duration SHORTEST_STRETCHED = Duration.ofMinutes(1);
+
     private static final double MAX_SLOWDOWN = 3;
 
     private Await() {}
@@ -41,11 +44,12 @@ public final class Await {
     /**
      * Returns as soon as the condition holds.
      *
-     * @param deadline for a machine with a free core; other tests and their peers can make it up to three times as long
+     * @param deadline if it is a minute or more, the load of the machine can make it up to three times as long
      * @throws AssertionError at the deadline, with the last reason and {@code details}
      */
     public static void until(String what, Duration deadline, Condition condition, Supplier<String> details) {
         long start = System.nanoTime();
+        boolean stretches = deadline.compareTo(SHORTEST_STRETCHED) >= 0;
         String last;
         do {
             long began = System.nanoTime();
@@ -61,7 +65,7 @@ public final class Await {
             long now = System.nanoTime();
             long backoff = Math.max(now - began, (now - start) / BACKOFF_DIVISOR);
             LockSupport.parkNanos(Math.max(PAUSE.toNanos(), Math.min(backoff, MAX_PAUSE.toNanos())));
-        } while (System.nanoTime() - start < deadline.toNanos() * slowdown());
+        } while (System.nanoTime() - start < deadline.toNanos() * (stretches ? slowdown() : 1));
         throw new AssertionError(
                 "not within " + deadline.toSeconds() + " s: " + what + "; last seen: " + last + "\n" + details.get());
     }
