@@ -98,7 +98,7 @@ class OwnAccessKeysTest {
         assertThat(operator.column("buckets", "AccessKeyList")).containsOnly("[photos/laptop/]", "[photos/laptop*]");
         assertThatThrownBy(() -> create(operator, "bucket=photos", "prefix=*")).hasMessageContaining("--prefix");
 
-        assertThat(limitOf(SimulatedKeys.store(peers.peer(0), "photos/laptop", "dumps/db-", "music")))
+        assertThat(limitOf(SimulatedKeys.storeUpgraded(peers.peer(0), "photos/laptop", "dumps/db-", "music")))
                 .isEqualTo("photos/laptop/,dumps/db-,music");
     }
 

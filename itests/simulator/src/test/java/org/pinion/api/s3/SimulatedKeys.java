@@ -14,7 +14,9 @@
 package org.pinion.api.s3;
 
 import java.util.List;
+import org.pinion.common.migration.RecordUpgrades;
 import org.pinion.itests.simulator.SimulatedPeer;
+import org.pinion.json.document.Documents;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 
@@ -32,10 +34,16 @@ public final class SimulatedKeys {
         return peer.get(AccessKeys.class).require(id).secret();
     }
 
-    /** Creates an operator's key whose record has exactly these entries, and returns its ID. */
-    public static String store(SimulatedPeer peer, String... buckets) {
-        return peer.get(AccessKeys.class)
-                .create("", Role.OWN, List.of(buckets), null)
+    /** Creates an operator's key with the entries that a record with these has after its upgrade, and returns its ID. */
+    public static String storeUpgraded(SimulatedPeer peer, String... buckets) {
+        AccessKeys keys = peer.get(AccessKeys.class);
+        AccessKeys.Row old = keys.create("", Role.OWN, List.of(buckets), null).row();
+        byte[] upgraded = RecordUpgrades.upgrade("access-keys", old.id(), Documents.toJson(old));
+        return keys.create(
+                        "",
+                        Role.OWN,
+                        Documents.fromJson(upgraded, AccessKeys.Row.class).buckets(),
+                        null)
                 .row()
                 .id();
     }
