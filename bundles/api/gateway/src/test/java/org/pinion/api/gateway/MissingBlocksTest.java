@@ -16,13 +16,16 @@ package org.pinion.api.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
@@ -95,7 +98,7 @@ class MissingBlocksTest {
                 () -> "");
     }
 
-    private static void awaitFetches(int expected) {
+    private void awaitFetches(int expected) {
         Await.until(
                 expected + " fetches run",
                 LIMIT,
@@ -103,7 +106,23 @@ class MissingBlocksTest {
                     fetches.removeIf(Future::isDone);
                     return fetches.size() == expected ? "" : fetches.size() + " run";
                 },
-                () -> "");
+                this::describeResponses);
+    }
+
+    /** Counts the status lines that have arrived, which tell why requests no longer wait. */
+    private String describeResponses() {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (Socket client : clients) {
+            String line;
+            try {
+                InputStream response = client.getInputStream();
+                line = new String(response.readNBytes(Math.min(response.available(), 12)), StandardCharsets.US_ASCII);
+            } catch (IOException closed) {
+                line = "closed";
+            }
+            counts.merge(line, 1, Integer::sum);
+        }
+        return "responses: " + counts;
     }
 
     private void request(int count, int port, String line) throws IOException {
