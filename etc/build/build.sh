@@ -205,6 +205,7 @@ build_sdk() {
         ! is_installed itests/testkit; then
         rm -rf {archetype,itests/testkit}/target/classes
         stamped sdk step "installing the archetype, sources and Javadoc" \
-            maven -T2 -Pmain-only,publish install -pl "$(printf '%s\n' "${sdk[@]}" | comma_separated)"
+            maven -T2 -Pmain-only,publish -DadditionalJOption=-J-XX:TieredStopAtLevel=1 install \
+            -pl "$(printf '%s\n' "${sdk[@]}" | comma_separated)"
     fi
 }
