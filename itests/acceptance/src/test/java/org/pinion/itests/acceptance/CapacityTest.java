@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
@@ -35,6 +36,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 /** Sizes, the high-water mark and the size limit, with real peers. */
 @UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest
 class CapacityTest {
 
     @TempDir

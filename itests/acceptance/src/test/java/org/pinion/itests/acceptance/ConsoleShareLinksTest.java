@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
@@ -37,6 +38,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** On a private cluster, a user opens a pin in the console, shares it with somebody who has no token, and revokes the link. */
 @UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
+@LongTest
 class ConsoleShareLinksTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final TokenClient ADMIN = new TokenClient(SharedClusters.ADMIN_TOKEN);

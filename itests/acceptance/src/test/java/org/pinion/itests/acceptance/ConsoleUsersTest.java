@@ -38,12 +38,14 @@ import org.openqa.selenium.WindowType;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.LastSharedUser;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.NodePackages;
 import org.pinion.itests.testkit.TestPeer;
 
 /** The console for users, in a real browser on a page over plain HTTP, with npm's oidc-provider as the issuer. */
 @UsesSinglePeer
 @LastSharedUser
+@LongTest
 class ConsoleUsersTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String CID = "bafkqaatine";

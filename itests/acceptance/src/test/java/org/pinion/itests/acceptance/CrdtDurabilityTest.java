@@ -65,6 +65,7 @@ class CrdtDurabilityTest {
 
     @Test
     @Order(3)
+    @LongTest
     void ownersKeepTheirContent() throws Exception {
         cluster.removeContent();
         new SharedContentScenario(cluster).checkOwners(false);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PeerReset;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
@@ -49,6 +50,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
  */
 @Timeout(180)
 @UsesSharedCluster(SharedClusters.Kind.CRDT)
+@LongTest
 class CtlProxyTest {
     private static final String NAME = "peer.example";
     private static final String PASSWORD = "password";

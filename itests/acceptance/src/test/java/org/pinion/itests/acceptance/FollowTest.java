@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
@@ -41,6 +42,7 @@ import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.TestTrash;
 
 /** {@code ipfs-cluster-follow}, from the published configuration to pinned content. */
+@LongTest
 class FollowTest {
     private static final String NAME = "ipfs-cluster-follow";
     private static final String CLUSTER = "their pictures";

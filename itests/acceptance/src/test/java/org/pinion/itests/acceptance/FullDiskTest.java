@@ -28,12 +28,14 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer whose disk is full says so, can be emptied, and goes on. */
+@LongTest
 class FullDiskTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int FILE_BYTES = 20_000_000;

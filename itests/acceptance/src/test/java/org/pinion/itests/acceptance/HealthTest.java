@@ -48,6 +48,7 @@ import org.pinion.itests.testkit.TestPeer;
  * leaves them, and whose fourth has another {@code cluster_name}. Each step builds on the one before.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@LongTest
 class HealthTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int EXPIRING = 24;
@@ -176,7 +177,6 @@ class HealthTest {
 
     @Test
     @Order(6)
-    @LongTest
     void aPeerThatRestartsAtAnotherAddressWhileItsOldConnectionLingersIsNoDuplicate() throws Exception {
         Program.run(
                         Map.of(),

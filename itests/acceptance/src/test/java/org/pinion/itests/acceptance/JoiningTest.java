@@ -24,12 +24,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Whom a CRDT cluster trusts: the holders of its secret until that is published, and then those who are named or invited. */
+@LongTest
 class JoiningTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -39,6 +39,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** {@code add --replace} on real peers, by the operator under CRDT, and by users under CRDT and Raft. */
 @UsesSharedCluster({SharedClusters.Kind.CRDT, SharedClusters.Kind.RAFT, SharedClusters.Kind.WITH_USERS})
+@LongTest
 class NightlyJobTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -186,7 +187,6 @@ class NightlyJobTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RAFT", "WITH_USERS"})
-    @LongTest
     void concurrentRunsLeaveTheContentOfOneThatSucceeded(SharedClusters.Kind kind, SharedClusters shared)
             throws IOException {
         use(shared, kind);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.UsesSharedCluster;
@@ -29,6 +30,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 /** Lists of CIDs through the console. {@link ReverseProxyTest} sends a long one through ctl. */
 @UsesSharedCluster(SharedClusters.Kind.CRDT)
 @Timeout(300)
+@LongTest
 class PinListImportTest {
     @TempDir
     static Path folder;

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.LastSharedUser;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
@@ -59,6 +60,7 @@ import org.pinion.itests.testkit.TestPeer;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @UsesSinglePeer(faultless = true)
 @LastSharedUser
+@LongTest
 class ReverseProxyTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

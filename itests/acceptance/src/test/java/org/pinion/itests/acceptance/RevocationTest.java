@@ -47,6 +47,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Tokens and their revocation on real peers: connected, across a partition, with a full disk, and after the import of an old backup. */
+@LongTest
 class RevocationTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String REVOKED = "has been revoked";
@@ -240,7 +241,6 @@ class RevocationTest {
 
         @Test
         @Order(3)
-        @LongTest
         void anOldBackupThatIsImportedOfflineUndoesNoRevocation() throws Exception {
             peers.all().forEach(TestPeer::stop);
             if (!raft) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.DiskFaults;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.SharedClusters;
 import org.pinion.itests.testkit.TestCluster;
@@ -33,6 +34,7 @@ import org.pinion.itests.testkit.UsesSharedCluster;
 
 /** The commands {@code scrub} and {@code failed} with two real peers, of which one is paused at times. */
 @UsesSharedCluster(SharedClusters.Kind.WITH_USERS)
+@LongTest
 class ScrubAndFailedPinsTest {
     private static final String MISSING = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
 

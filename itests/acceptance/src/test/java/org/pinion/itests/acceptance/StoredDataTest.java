@@ -37,6 +37,7 @@ import org.pinion.itests.testkit.TestPeer;
 import org.pinion.itests.testkit.TestTrash;
 
 /** What earlier releases stored, with blocks of the embedded node, opens whole. {@code stored/README.md} says how it was made. */
+@LongTest
 class StoredDataTest {
     @TempDir
     Path folder;
@@ -115,7 +116,6 @@ class StoredDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"crdt", "raft"})
-    @LongTest
     void usersRequestsNamesAndTheTrashOfTheThirdReleaseOpenWhole(String consensus) throws Exception {
         String requested = "QmWo2F8Udwswm9pcPM5Sx7PNt3G3PVaxAKBC5BrsVEpv5d";
         String trashed = "QmTvTgu7DFKCRQPjQen2E1hxvf3TqVw9qs8toN9V49dFJD";

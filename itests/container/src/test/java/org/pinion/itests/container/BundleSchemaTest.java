@@ -26,11 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ComponentBundle;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A running peer follows the schema of a third-party bundle that is installed, updated, broken and removed. */
 @UsesSharedPeers
+@LongTest
 class BundleSchemaTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String SOURCE = """

@@ -24,6 +24,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Before the peer was ready once, a component of service.json that does not start ends the process with exit code 1. */
+@LongTest
 class FailingStartTest {
     @TempDir
     Path folder;
@@ -53,7 +54,6 @@ class FailingStartTest {
     }
 
     @Test
-    @LongTest
     void aComponentThatBlocksEndsTheProcessWhenItsTimeIsOver() {
         BadBundle bundle = new BadBundle(folder, "sleeper")
                 .activating("Object never = new Object(); synchronized (never) { never.wait(); }");
@@ -67,7 +67,6 @@ class FailingStartTest {
     }
 
     @Test
-    @LongTest
     void aBundleWithoutAPackageThatItNeedsEndsTheProcessWhenItsTimeIsOver() {
         BadBundle bundle = new BadBundle(folder, "hermit").importing("org.nowhere");
         try (TestPeer peer = peerWith(bundle, "hermit")) {

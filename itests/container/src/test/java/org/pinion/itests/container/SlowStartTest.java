@@ -31,6 +31,7 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** A peer whose components start slowly says what it waits for, becomes ready last, and then works at the first attempt. */
+@LongTest
 class SlowStartTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     /** Takes the place of the 5 s for which the component runtime waits for its locks, and a component for another one. */
@@ -74,7 +75,6 @@ class SlowStartTest {
 
     /** One test, because the restart needs a peer that has run before. */
     @Test
-    @LongTest
     void withCrdtOnRocksDbEveryTypeMayOutlastAllTimeoutsAndARestartIsClosedUntilTheDatastoreOpens() throws Exception {
         try (TestPeer peer = new TestPeer("slow", folder.resolve("peer"))) {
             everyTypeOfComponentMayOutlastAllTimeouts(peer, "crdt", CRDT, "rocksdb", ROCKSDB);

@@ -34,12 +34,14 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.Children;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.PeerStarts;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Follows the recipe of {@code docs/extend/shell.md}, word for word, with Karaf as Apache publishes it. */
+@LongTest
 class StockKarafTest {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final String PROMPT = PageExample.KARAF;

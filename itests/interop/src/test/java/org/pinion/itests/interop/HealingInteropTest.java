@@ -36,11 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.ForeignProcess;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Rest;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.itests.testkit.TestCluster;
 
 /** Drains and repairs beside Kubo and in a cluster with a peer of IPFS Cluster. Every byte is read back. */
+@LongTest
 class HealingInteropTest {
     private final Random random = new Random(41);
     private final Map<Member, KuboNode> nodes = new HashMap<>();

@@ -29,11 +29,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.KuboNode;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** {@code import kubo} with a real Kubo that requires a token and has no connection to the cluster's node. */
+@LongTest
 class ImportKuboTest {
     private static final String SECRET = "basic:ada:lovelace";
     private static final ObjectMapper JSON = new ObjectMapper();

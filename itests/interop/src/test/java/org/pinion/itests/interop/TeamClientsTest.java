@@ -39,6 +39,7 @@ import org.pinion.itests.testkit.TeamPeer;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Kubo's command line and the pinning service's compliance suite, with the tokens of users. */
+@LongTest
 class TeamClientsTest {
     @TempDir
     static Path folder;
@@ -145,7 +146,6 @@ class TeamClientsTest {
     }
 
     @Test
-    @LongTest
     void aUsersRequestsPassThePublicComplianceSuite() throws IOException {
         NodePackages.nodeOrSkip("programs for Node against a running peer");
         ComplianceSuite.assertPasses(folder.resolve("compliance"), team.servicePort(), team.addUser("suite", "own"));
