@@ -120,6 +120,8 @@ class AuditAndWebhooksTest {
         assertThat(first.delete("/webhooks/%3Cimg%20src=x%3E" + secret.replaceAll("\\W", ""))
                         .status())
                 .isEqualTo(404);
+        // A request is recorded after its response.
+        await("the last entry", () -> second.ctl("audit", "export").out().contains(MARKUP));
 
         String exported = second.ctl("audit", "export").expectSuccess();
 
