@@ -14,7 +14,10 @@
 package org.pinion.config.live;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.pinion.config.load.PeerMarks;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.spi.privacy.Privacy;
 import org.pinion.spi.privacy.PrivacyMarks;
@@ -23,6 +26,9 @@ import org.pinion.spi.privacy.PrivacyMarks;
 public final class RunningPrivacy implements LocalPrivacy {
     private final RunningConfig config;
 
+    /** Every request asks for the privacy, and finding it parses each mark. */
+    private volatile Map.@Nullable Entry<PeerMarks, Privacy> last;
+
     public RunningPrivacy(RunningConfig config) {
         this.config = config;
     }
@@ -30,6 +36,17 @@ public final class RunningPrivacy implements LocalPrivacy {
     @Override
     public PrivacyMarks marks() {
         return config.current().loaded().marks().marks();
+    }
+
+    @Override
+    public Privacy ofContent() {
+        PeerMarks marks = config.current().loaded().marks();
+        Map.Entry<PeerMarks, Privacy> known = last;
+        if (known == null || !known.getKey().equals(marks)) {
+            known = Map.entry(marks, marks.ofContent());
+            last = known;
+        }
+        return known.getValue();
     }
 
     @Override
