@@ -318,6 +318,13 @@ class RulesTest {
     }
 
     @Test
+    void raftMayKeepNoTrailingLogs() {
+        PeerDir peer = PeerDir.fresh(dir, "raft").set("consensus/raft/trailing_logs", "0");
+
+        assertThat(peer.active().get("org.pinion.consensus.raft").properties()).containsEntry("trailing.logs", 0L);
+    }
+
+    @Test
     void unknownKeysAreNotedAndNotRefused() {
         PeerDir peer = PeerDir.fresh(dir)
                 .set("mine", "1")
