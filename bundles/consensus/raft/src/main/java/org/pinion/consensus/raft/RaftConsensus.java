@@ -365,7 +365,7 @@ public final class RaftConsensus extends StoredRecords
     @Override
     public boolean isCaughtUp() {
         RaftNode running = node;
-        return !closed && running != null && running.isCaughtUp();
+        return !closed && running != null && running.isCaughtUp() && !recordFeed.isHalfInstalled();
     }
 
     @Override

@@ -16,6 +16,7 @@ package org.pinion.consensus.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.pinion.consensus.raft.TestPins.large;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -27,21 +28,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pinion.ipld.multiformats.Cid;
-import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.SmallDisk;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
 
 /** What a peer with a full disk keeps, and how it goes on when there is room. */
 class FullDiskTest {
@@ -157,10 +153,7 @@ class FullDiskTest {
             TestPeer leader = cluster.start("leader");
             cluster.start("other");
             cluster.start("away").close();
-            // Ratis purges only whole segments, and no fewer than 1,024 entries.
-            for (int i = 0; i < 1100; i++) {
-                TestCluster.join(leader.consensus().logPin(large(i)).toCompletableFuture());
-            }
+            TestPins.pinUntilTheLogIsPurged(leader);
             TestPeer peer = cluster.startWithoutWaiting("away");
             CompletableFuture<Void> installing = new CompletableFuture<>();
             peer.beforeWrite(() -> {
@@ -176,7 +169,7 @@ class FullDiskTest {
             TestCluster.join(installing);
             peer.close();
 
-            assertThat(cluster.start("away").pins().size()).isEqualTo(1100);
+            assertThat(cluster.start("away").pins().size()).isEqualTo(TestPins.PURGING_PINS);
         }
     }
 
@@ -200,15 +193,6 @@ class FullDiskTest {
                 .flatMap(Arrays::stream)
                 .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin"));
         return waits ? "" : "it does not end yet";
-    }
-
-    private static Pin large(int number) {
-        return Pin.of(
-                Cid.v1(Cid.RAW, Multihash.sha256(new byte[] {(byte) number, (byte) (number >> 8)})),
-                PinOptions.builder()
-                        .metadata(Map.of("large", "x".repeat(8000)))
-                        .replication(-1, -1)
-                        .build());
     }
 
     private static void write(Path file, String text) throws IOException {

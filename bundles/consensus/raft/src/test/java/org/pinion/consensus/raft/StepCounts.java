@@ -30,11 +30,13 @@ import org.pinion.libp2p.api.Stream;
 /** Counts what one peer's consensus asks of its datastore and its host. */
 final class StepCounts {
     private static final byte APPEND = 2;
+    private static final byte SNAPSHOT = 3;
     private static final byte LAST_OF_RATIS = 4;
 
     final AtomicInteger datastoreWrites = new AtomicInteger();
     final AtomicInteger datastoreFsyncs = new AtomicInteger();
     final AtomicInteger appendRequests = new AtomicInteger();
+    final AtomicInteger snapshotRequests = new AtomicInteger();
 
     /** The requests that are not Raft's own, such as forwarded writes and those of barriers. */
     final AtomicInteger otherRequests = new AtomicInteger();
@@ -44,6 +46,9 @@ final class StepCounts {
 
     /** The heartbeats that follow an entry on its stream are held back until the stage that was here at that entry completes. */
     volatile CompletableFuture<Void> heartbeatGate = CompletableFuture.completedFuture(null);
+
+    /** The parts of a snapshot are held back until this completes. */
+    volatile CompletableFuture<Void> snapshotGate = CompletableFuture.completedFuture(null);
 
     void reset() {
         otherRequests.set(0);
@@ -78,6 +83,9 @@ final class StepCounts {
                             heartbeats.set(heartbeatGate);
                         } else if (kind == APPEND) {
                             turn = turn.thenCompose(open -> heartbeats.get());
+                        } else if (kind == SNAPSHOT) {
+                            snapshotRequests.incrementAndGet();
+                            turn = turn.thenCompose(open -> snapshotGate);
                         }
                         return turn.thenCompose(open -> ((Stream) stream).write(message));
                     }

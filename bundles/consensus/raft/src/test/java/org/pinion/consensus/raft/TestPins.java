@@ -14,6 +14,7 @@
 package org.pinion.consensus.raft;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
@@ -25,7 +26,17 @@ import org.pinion.spi.PinOptions;
 final class TestPins {
     static final Duration PATIENCE = Duration.ofSeconds(40);
 
+    /** Ratis purges only whole segments, and no fewer than 1,024 entries. */
+    static final int PURGING_PINS = 1100;
+
     private TestPins() {}
+
+    /** Writes the first {@link #PURGING_PINS} pins, after which a member that was away needs a snapshot. */
+    static void pinUntilTheLogIsPurged(TestPeer leader) {
+        for (int number = 0; number < PURGING_PINS; number++) {
+            TestCluster.join(leader.consensus().logPin(large(number)).toCompletableFuture());
+        }
+    }
 
     static void pin(TestPeer peer, int number) {
         TestCluster.join(log(peer, number));
@@ -39,6 +50,15 @@ final class TestPins {
         return Pin.of(
                 cid(number),
                 PinOptions.builder().name("n" + number).replication(-1, -1).build());
+    }
+
+    static Pin large(int number) {
+        return Pin.of(
+                cid(number),
+                PinOptions.builder()
+                        .metadata(Map.of("large", "x".repeat(8000)))
+                        .replication(-1, -1)
+                        .build());
     }
 
     static Cid cid(int number) {

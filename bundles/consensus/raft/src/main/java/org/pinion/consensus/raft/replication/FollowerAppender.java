@@ -13,27 +13,34 @@
  */
 package org.pinion.consensus.raft.replication;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.OpenLogAppender;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.raft.snapshot.LazySnapshot;
 import org.pinion.ipld.multiformats.PeerId;
 
 /**
  * Ratis's log appender for one follower, with early heartbeats that carry a new commit index and with the three fixes that
- * DEPENDENCIES.md lists. Ratis builds every request, and none is changed or held back here.
+ * DEPENDENCIES.md lists. Ratis builds every request, and none is changed here.
  */
 final class FollowerAppender extends OpenLogAppender {
     /** How long a follower may have entries without hearing of their commit. The next entries usually carry it sooner. */
     private static final long COMMIT_NOTICE_MILLIS = 50;
 
     private final PeerId peer;
+    private final SnapshotTransfer transfer;
     private final Wakeup wakeup = new Wakeup();
 
     /** The commit index that the follower should learn without waiting for a regular heartbeat. */
@@ -47,9 +54,10 @@ final class FollowerAppender extends OpenLogAppender {
     /** Confined to the appender's thread. */
     private boolean snapshotReported;
 
-    FollowerAppender(RaftServer.Division server, LeaderState state, FollowerInfo info) {
+    FollowerAppender(RaftServer.Division server, LeaderState state, FollowerInfo info, Consumer<PeerId> probe) {
         super(server, state, info);
         peer = PeerId.parse(info.getId().toString());
+        transfer = new SnapshotTransfer(() -> probe.accept(peer));
     }
 
     PeerId peer() {
@@ -96,6 +104,28 @@ final class FollowerAppender extends OpenLogAppender {
         return requestFirstIndex < 0 && replyNextIndex <= getFollower().getMatchIndex()
                 ? replyNextIndex
                 : super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+    }
+
+    @Override
+    public void run() throws InterruptedException, IOException {
+        try {
+            super.run();
+        } finally {
+            transfer.keepOnly(null);
+        }
+    }
+
+    @Override
+    public @Nullable SnapshotInfo shouldInstallSnapshot() {
+        SnapshotInfo needed = super.shouldInstallSnapshot();
+        transfer.keepOnly(needed);
+        return needed;
+    }
+
+    @Override
+    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
+        transfer.begin((LazySnapshot) snapshot);
+        return super.newInstallSnapshotRequests(requestId, snapshot);
     }
 
     /** Ratis checks a new member's progress when it has taken entries; after a snapshot alone, only an election timeout later. */

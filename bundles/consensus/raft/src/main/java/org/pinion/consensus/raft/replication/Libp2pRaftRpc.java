@@ -44,6 +44,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessageLite;
+import org.pinion.common.Waits;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
@@ -53,7 +54,6 @@ import org.pinion.spi.ErrorCode;
 /** Carries the RPCs of Ratis over {@link org.pinion.consensus.raft.transport.RaftTransport}. */
 public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
     private static final RpcType TYPE = new Libp2pRpcType();
-    private static final Duration SNAPSHOT_PAUSE = Duration.ofMillis(200);
 
     private final RaftTransport transport;
     private final Duration timeout;
@@ -131,10 +131,15 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-        FollowerAppender appender = new FollowerAppender(server, state, follower);
+        FollowerAppender appender = new FollowerAppender(server, state, follower, this::probe);
         appenders.values().removeIf(FollowerAppender::isStopped);
         appenders.put(follower.getId().toString(), appender);
         return appender;
+    }
+
+    private void probe(PeerId follower) {
+        Waits.await(
+                transport.request(follower, RequestType.STATUS, new byte[0], timeout), timeout, "asking " + follower);
     }
 
     /**
@@ -202,7 +207,7 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
     /** Delays a failure, because Ratis resends a snapshot to an unreachable peer without any backoff. */
     private static CompletableFuture<byte[]> withBackoff(CompletableFuture<byte[]> answer) {
         return answer.exceptionallyCompose(failure -> new CompletableFuture<byte[]>()
-                .completeOnTimeout(new byte[0], SNAPSHOT_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(new byte[0], SnapshotTransfer.PAUSE.toMillis(), TimeUnit.MILLISECONDS)
                 .thenCompose(over -> CompletableFuture.failedFuture(failure)));
     }
 

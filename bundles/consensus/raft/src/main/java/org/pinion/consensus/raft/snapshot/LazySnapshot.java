@@ -17,29 +17,52 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
-import org.apache.ratis.util.MemoizedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot whose file is written only when a peer needs it. The file may include later changes. That is harmless,
+ * A snapshot whose file exists only while it is being sent to some peer. The file may include later changes. That is harmless,
  * because the peer applies them again with the entries after the snapshot.
  */
 public final class LazySnapshot implements SnapshotInfo {
     private static final Pattern NAME = Pattern.compile("pins-(\\d+)-(\\d+)");
 
     private final TermIndex last;
-    private final MemoizedSupplier<FileInfo> file;
+    private final Writer writer;
+    private volatile @Nullable FileInfo file;
+    private int holders;
 
-    public LazySnapshot(TermIndex last, Supplier<FileInfo> writer) {
+    /** Writes the file of a snapshot. */
+    @FunctionalInterface
+    public interface Writer {
+        FileInfo write() throws IOException;
+    }
+
+    public LazySnapshot(TermIndex last, Writer writer) {
         this.last = last;
-        file = MemoizedSupplier.valueOf(writer);
+        this.writer = writer;
+    }
+
+    /** Writes the file unless another transfer has it, and keeps it until {@link #release}. Blocks. */
+    public synchronized void hold() throws IOException {
+        if (holders == 0) {
+            file = writer.write();
+        }
+        holders++;
+    }
+
+    /** Ends one {@link #hold}. The last one deletes the file. */
+    public synchronized void release() throws IOException {
+        FileInfo written = file;
+        if (--holders == 0 && written != null) {
+            file = null;
+            Files.deleteIfExists(written.getPath());
+        }
     }
 
     /** Returns the path of a snapshot's file. */
@@ -70,7 +93,8 @@ public final class LazySnapshot implements SnapshotInfo {
 
     @Override
     public List<FileInfo> getFiles() {
-        return List.of(file.get());
+        FileInfo written = file;
+        return written == null ? List.of() : List.of(written);
     }
 
     @Override

@@ -68,13 +68,16 @@ public final class SnapshotFile {
         void changed(List<PinChange> changes);
     }
 
-    /** Writes all pins and records to a new file. */
+    /** Writes all pins and records to a new file, of which a failure leaves nothing. */
     public static FileInfo write(PinStorage storage, Path file) throws IOException {
         MessageDigest md5 = MD5FileUtil.newMD5();
         Files.createDirectories(file.getParent());
         try (OutputStream out =
                 new BufferedOutputStream(new DigestOutputStream(Files.newOutputStream(file), md5), BUFFER_BYTES)) {
             PinsetFile.write(storage.store(), storage.codec(), out);
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(file);
+            throw e;
         }
         return new FileInfo(file.toAbsolutePath(), MD5Hash.newInstance(md5.digest()));
     }

@@ -237,7 +237,7 @@ public final class PinStateMachine extends BaseStateMachine {
                 observer.snapshotInstalled();
                 last = sent;
             }
-            Files.delete(file);
+            Files.deleteIfExists(file);
         }
         snapshot = last;
         setLastAppliedTermIndex(last == null ? TermIndex.INITIAL_VALUE : last);
@@ -416,22 +416,20 @@ public final class PinStateMachine extends BaseStateMachine {
     private synchronized LazySnapshot pinsOf(TermIndex last) {
         LazySnapshot known = onDemand;
         if (known == null || !known.getTermIndex().equals(last)) {
-            known = new LazySnapshot(last, () -> {
-                try {
-                    Path here = Objects.requireNonNull(folder, "not initialized");
-                    FileInfo file = SnapshotFile.write(storage, LazySnapshot.file(here, last));
-                    LOG.info(
-                            "sending a snapshot of {} pins, {} bytes, to a peer that is behind",
-                            storage.pins().size(),
-                            file.getFileSize());
-                    return file;
-                } catch (IOException e) {
-                    throw new UncheckedIOException("the pin set cannot be written to a file for another peer", e);
-                }
-            });
+            known = new LazySnapshot(last, () -> writeSnapshot(last));
             onDemand = known;
         }
         return known;
+    }
+
+    private FileInfo writeSnapshot(TermIndex last) throws IOException {
+        FileInfo file =
+                SnapshotFile.write(storage, LazySnapshot.file(Objects.requireNonNull(folder, "not initialized"), last));
+        LOG.info(
+                "sending a snapshot of {} pins, {} bytes, to a peer that is behind",
+                storage.pins().size(),
+                file.getFileSize());
+        return file;
     }
 
     @Override
