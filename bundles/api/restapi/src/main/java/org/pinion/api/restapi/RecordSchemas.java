@@ -33,21 +33,14 @@ import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.ClusterResponses;
 import org.pinion.json.RecordShape;
-import org.pinion.spi.ConnectGraph;
 import org.pinion.spi.GlobalPinInfo;
 import org.pinion.spi.Metric;
 import org.pinion.spi.PeerInfo;
 import org.pinion.spi.PeerPinStatus;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.adder.AddOutput;
-import org.pinion.spi.cluster.PeerRemoval;
-import org.pinion.spi.cluster.PinsetImport;
-import org.pinion.spi.cluster.SettingDifference;
 import org.pinion.spi.cluster.internal.Bandwidth;
 import org.pinion.spi.cluster.internal.Components;
-import org.pinion.spi.config.FollowerTemplate;
-import org.pinion.spi.consensus.HistoryReport;
-import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.endpoint.ApiSchema;
 
 /** The schemas of built-in responses that are derived from records. Endpoints name them through {@link Responses}. */
@@ -104,19 +97,10 @@ final class RecordSchemas {
             .named("AddedOutput");
     static final ApiSchema METRIC = of(Metric.class);
     static final ApiSchema ALERT = METRIC.field("triggered_at", TIME).named("Alert");
-    static final ApiSchema CONNECT_GRAPH = of(ConnectGraph.class);
     static final ApiSchema BANDWIDTH_BY_PROTOCOL =
             mapOf(of(Bandwidth.Usage.class)).orNull().named("BandwidthByProtocol");
     static final ApiSchema GLOBAL_REPO_GC =
             of(ClusterResponses.GlobalRepoGc.class).named("GlobalRepoGC");
-    static final ApiSchema READINESS = of(ClusterResponses.Readiness.class);
-    static final ApiSchema READY = of(ClusterResponses.Ready.class);
-    static final ApiSchema CLUSTER_HEALTH = of(ClusterResponses.ClusterHealth.class);
-    static final ApiSchema QUORUM = of(QuorumState.class);
-    static final ApiSchema COMPACTED = of(HistoryReport.class);
-    static final ApiSchema IMPORTED = of(PinsetImport.Progress.class);
-    static final ApiSchema FOLLOWER_TEMPLATE = of(FollowerTemplate.class);
-    static final ApiSchema SETTING_DIFFERENCE = of(SettingDifference.class);
     static final ApiSchema BULK_SUMMARY = of(ClusterResponses.BulkSummary.class);
     static final ApiSchema BULK_RESULT = OBJECT.optionalField(
                     "line", INTEGER.with("minimum", 1).describedAs("Absent only in a summary"))
@@ -127,11 +111,10 @@ final class RecordSchemas {
             .optionalField("summary", BULK_SUMMARY)
             .optionalField("error", ERROR)
             .named("BulkResult");
-    static final ApiSchema REMOVAL_PROGRESS = of(PeerRemoval.Progress.class);
 
     private RecordSchemas() {}
 
-    private static ApiSchema of(Type type) {
+    static ApiSchema of(Type type) {
         if (type instanceof ParameterizedType generic) {
             Type[] arguments = generic.getActualTypeArguments();
             return generic.getRawType() == List.class ? arrayOf(of(arguments[0])) : mapOf(of(arguments[1]));

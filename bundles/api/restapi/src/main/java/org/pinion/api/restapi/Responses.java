@@ -14,8 +14,16 @@
 package org.pinion.api.restapi;
 
 import java.util.function.Supplier;
+import org.pinion.json.ClusterResponses;
 import org.pinion.json.document.Documents;
 import org.pinion.json.model.records.ExportedRecord;
+import org.pinion.spi.ConnectGraph;
+import org.pinion.spi.cluster.PeerRemoval;
+import org.pinion.spi.cluster.PinsetImport;
+import org.pinion.spi.cluster.SettingDifference;
+import org.pinion.spi.config.FollowerTemplate;
+import org.pinion.spi.consensus.HistoryReport;
+import org.pinion.spi.consensus.QuorumState;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Payload;
 
@@ -50,21 +58,21 @@ enum Responses implements Supplier<Payload> {
             case ALERTS -> Payload.json(ApiSchema.arrayOf(RecordSchemas.ALERT));
             case BANDWIDTH_BY_PROTOCOL -> Payload.json(RecordSchemas.BANDWIDTH_BY_PROTOCOL);
             case BULK_RESULTS -> Payload.lines(RecordSchemas.BULK_RESULT);
-            case CLUSTER_HEALTH -> Payload.json(RecordSchemas.CLUSTER_HEALTH);
-            case COMPACTED -> Payload.json(RecordSchemas.COMPACTED);
-            case CONNECT_GRAPH -> Payload.json(RecordSchemas.CONNECT_GRAPH);
+            case CLUSTER_HEALTH -> Payload.json(RecordSchemas.of(ClusterResponses.ClusterHealth.class));
+            case COMPACTED -> Payload.json(RecordSchemas.of(HistoryReport.class));
+            case CONNECT_GRAPH -> Payload.json(RecordSchemas.of(ConnectGraph.class));
             case EXPORT -> Payload.lines(ApiSchema.oneOf(Schemas.PIN, Documents.schema(ExportedRecord.class)));
-            case FOLLOWER_TEMPLATE -> Payload.json(RecordSchemas.FOLLOWER_TEMPLATE);
+            case FOLLOWER_TEMPLATE -> Payload.json(RecordSchemas.of(FollowerTemplate.class));
             case GLOBAL_REPO_GC -> Payload.json(RecordSchemas.GLOBAL_REPO_GC);
-            case IMPORTED -> Payload.lines(RecordSchemas.IMPORTED);
+            case IMPORTED -> Payload.lines(RecordSchemas.of(PinsetImport.Progress.class));
             case METRICS -> Payload.json(ApiSchema.arrayOf(RecordSchemas.METRIC));
             case PEER -> Payload.json(RecordSchemas.PEER);
             case PEERS -> Payload.lines(RecordSchemas.PEER);
-            case QUORUM -> Payload.json(RecordSchemas.QUORUM);
-            case READINESS -> Payload.json(RecordSchemas.READINESS);
-            case READY -> Payload.json(RecordSchemas.READY);
-            case REMOVAL_PROGRESS -> Payload.lines(RecordSchemas.REMOVAL_PROGRESS);
-            case SETTING_DIFFERENCES -> Payload.json(ApiSchema.arrayOf(RecordSchemas.SETTING_DIFFERENCE));
+            case QUORUM -> Payload.json(RecordSchemas.of(QuorumState.class));
+            case READINESS -> Payload.json(RecordSchemas.of(ClusterResponses.Readiness.class));
+            case READY -> Payload.json(RecordSchemas.of(ClusterResponses.Ready.class));
+            case REMOVAL_PROGRESS -> Payload.lines(RecordSchemas.of(PeerRemoval.Progress.class));
+            case SETTING_DIFFERENCES -> Payload.json(ApiSchema.arrayOf(RecordSchemas.of(SettingDifference.class)));
             case STATUS -> Payload.json(RecordSchemas.GLOBAL_PIN_INFO);
             case STATUSES -> Payload.lines(RecordSchemas.GLOBAL_PIN_INFO);
         };
