@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -54,10 +53,10 @@ final class FollowerAppender extends OpenLogAppender {
     /** Confined to the appender's thread. */
     private boolean snapshotReported;
 
-    FollowerAppender(RaftServer.Division server, LeaderState state, FollowerInfo info, Consumer<PeerId> probe) {
+    FollowerAppender(RaftServer.Division server, LeaderState state, FollowerInfo info, SnapshotTransfer transfer) {
         super(server, state, info);
         peer = PeerId.parse(info.getId().toString());
-        transfer = new SnapshotTransfer(() -> probe.accept(peer));
+        this.transfer = transfer;
     }
 
     PeerId peer() {

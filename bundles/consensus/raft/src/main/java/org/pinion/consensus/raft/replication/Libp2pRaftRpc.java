@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -44,7 +43,6 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessageLite;
-import org.pinion.common.Waits;
 import org.pinion.consensus.raft.transport.RaftTransport;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
@@ -131,15 +129,12 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-        FollowerAppender appender = new FollowerAppender(server, state, follower, this::probe);
+        PeerId peer = PeerId.parse(follower.getId().toString());
+        SnapshotTransfer transfer = new SnapshotTransfer(() -> call(peer, RequestType.STATUS, new byte[0]));
+        FollowerAppender appender = new FollowerAppender(server, state, follower, transfer);
         appenders.values().removeIf(FollowerAppender::isStopped);
         appenders.put(follower.getId().toString(), appender);
         return appender;
-    }
-
-    private void probe(PeerId follower) {
-        Waits.await(
-                transport.request(follower, RequestType.STATUS, new byte[0], timeout), timeout, "asking " + follower);
     }
 
     /**
@@ -189,26 +184,18 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
 
     private byte[] call(RequestType type, RaftRpcRequestProto head, AbstractMessageLite<?, ?> request)
             throws IOException {
-        PeerId peer = recipient(head);
-        byte[] content = request.toByteArray();
+        return call(recipient(head), type, request.toByteArray());
+    }
+
+    private byte[] call(PeerId peer, RequestType type, byte[] content) throws IOException {
         try {
-            return type == RequestType.SNAPSHOT
-                    ? withBackoff(transport.request(peer, type, content, timeout))
-                            .get()
-                    : transport.call(peer, type, content, timeout);
+            return transport.call(peer, type, content, timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(type + " to " + peer + " was interrupted");
         } catch (ExecutionException e) {
             throw new IOException(ClusterException.of(e).getMessage(), e);
         }
-    }
-
-    /** Delays a failure, because Ratis resends a snapshot to an unreachable peer without any backoff. */
-    private static CompletableFuture<byte[]> withBackoff(CompletableFuture<byte[]> answer) {
-        return answer.exceptionallyCompose(failure -> new CompletableFuture<byte[]>()
-                .completeOnTimeout(new byte[0], SnapshotTransfer.PAUSE.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(over -> CompletableFuture.failedFuture(failure)));
     }
 
     /** A placeholder: peers are dialed by ID, never by this address. */

@@ -16,7 +16,9 @@ package org.pinion.consensus.raft.replication;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Objects;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.consensus.raft.snapshot.LazySnapshot;
@@ -26,20 +28,25 @@ import org.slf4j.LoggerFactory;
 /** Keeps the file of a snapshot for as long as one follower needs it and responds. Confined to the thread of that follower's appender. */
 final class SnapshotTransfer {
     /** Ratis repeats a failed transfer at once. */
-    static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
 
-    private final Runnable probe;
+    private final CheckedRunnable<IOException> probe;
     private @Nullable LazySnapshot held;
+    private boolean isRepeated;
 
     /** {@code probe} waits for a response of the follower, and throws without one. */
-    SnapshotTransfer(Runnable probe) {
+    SnapshotTransfer(CheckedRunnable<IOException> probe) {
         this.probe = probe;
     }
 
     /** Provides the file for one attempt. It is a copy of the whole state, so none is written for a follower that is gone. */
     void begin(LazySnapshot snapshot) {
+        if (isRepeated) {
+            Waits.pause(PAUSE);
+        }
+        isRepeated = true;
         try {
             probe.run();
             if (held == null) {
@@ -47,19 +54,22 @@ final class SnapshotTransfer {
                 held = snapshot;
             }
         } catch (IOException e) {
-            Waits.pause(PAUSE);
-            throw new UncheckedIOException("the pin set cannot be written to a file for another peer", e);
-        } catch (RuntimeException e) {
-            keepOnly(null);
-            Waits.pause(PAUSE);
-            throw e;
+            release();
+            throw new UncheckedIOException(e);
         }
     }
 
     /** Releases the file unless it is that of the snapshot which the follower needs now; null stands for none. */
     void keepOnly(@Nullable SnapshotInfo needed) {
+        isRepeated &= needed != null;
+        if (!Objects.equals(held, needed)) {
+            release();
+        }
+    }
+
+    private void release() {
         LazySnapshot snapshot = held;
-        if (snapshot != null && !snapshot.equals(needed)) {
+        if (snapshot != null) {
             held = null;
             try {
                 snapshot.release();

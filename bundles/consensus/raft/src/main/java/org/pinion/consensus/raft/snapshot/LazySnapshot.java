@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,17 +34,11 @@ public final class LazySnapshot implements SnapshotInfo {
     private static final Pattern NAME = Pattern.compile("pins-(\\d+)-(\\d+)");
 
     private final TermIndex last;
-    private final Writer writer;
+    private final CheckedSupplier<FileInfo, IOException> writer;
     private volatile @Nullable FileInfo file;
     private int holders;
 
-    /** Writes the file of a snapshot. */
-    @FunctionalInterface
-    public interface Writer {
-        FileInfo write() throws IOException;
-    }
-
-    public LazySnapshot(TermIndex last, Writer writer) {
+    public LazySnapshot(TermIndex last, CheckedSupplier<FileInfo, IOException> writer) {
         this.last = last;
         this.writer = writer;
     }
@@ -51,7 +46,7 @@ public final class LazySnapshot implements SnapshotInfo {
     /** Writes the file unless another transfer has it, and keeps it until {@link #release}. Blocks. */
     public synchronized void hold() throws IOException {
         if (holders == 0) {
-            file = writer.write();
+            file = writer.get();
         }
         holders++;
     }
