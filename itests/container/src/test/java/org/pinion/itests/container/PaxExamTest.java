@@ -29,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +47,6 @@ import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
 /** Pinion as the author of a Karaf application tests it: Pax Exam boots its feature in a stock Karaf, and calls a probe bundle there. */
-@Tag("smoke")
 class PaxExamTest {
     private static final Duration LIMIT = Duration.ofSeconds(180);
 

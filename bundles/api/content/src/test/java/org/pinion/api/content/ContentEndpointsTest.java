@@ -197,6 +197,7 @@ class ContentEndpointsTest {
     }
 
     @Test
+    @Tag("slow")
     void blocksComeFromWhicheverPeerHasThemIntactAndAreNotStored() throws IOException {
         byte[] content = random(200_000);
         ReadingCluster.Peer second = cluster.peers.get(1);

@@ -166,6 +166,7 @@ class BusyPeerTest {
     }
 
     @Test
+    @Tag("slow")
     void theClientRepeatsAListing() throws Exception {
         Reservation others = takeAll(MemoryUse.LISTING);
         timeouts.add(Duration.ofMillis(1));

@@ -189,6 +189,7 @@ class ClientTest {
     }
 
     @Test
+    @Tag("slow")
     void servesManyClientsAtOnce() throws Exception {
         try (ClusterClient client = api.client()) {
             List<Future<?>> all = new ArrayList<>();

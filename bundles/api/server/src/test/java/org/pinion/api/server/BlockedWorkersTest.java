@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +156,7 @@ class BlockedWorkersTest {
     }
 
     @Test
+    @Tag("slow")
     void withAllWorkersBlockedTheServerAcceptsAnswersProbesAndRecovers() throws Exception {
         Path log = folder.resolve("http.log");
         settings = EchoApi.with(settings, Optional.empty(), Map.of(), Optional.of(log));
@@ -177,6 +179,7 @@ class BlockedWorkersTest {
     }
 
     @Test
+    @Tag("slow")
     void withAllWorkersBlockedAWriteCompletesAndADisconnectIsNoticed() throws Exception {
         open();
         Socket reader = request("/large");

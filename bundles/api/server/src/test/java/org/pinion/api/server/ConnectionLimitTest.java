@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pinion.common.PeerSize;
@@ -31,6 +32,7 @@ import org.pinion.ipld.multiformats.Multiaddr;
 @Timeout(60)
 class ConnectionLimitTest {
     @Test
+    @Tag("slow")
     void stalledConnectionsGiveWayButNotARequestThatIsBeingServed() throws Exception {
         EchoApi api = new EchoApi(EchoApi.settings("/ip4/127.0.0.1/tcp/0"));
         List<Socket> clients = new ArrayList<>();

@@ -275,6 +275,7 @@ class Http2UploadsTest {
     }
 
     @Test
+    @Tag("slow")
     void waitingUploadsOfManyConnectionsSendOnlyTheirInitialWindows() throws Exception {
         Reservation all = exhaustBudget();
         Map<HttpClient, Upload> uploads = new HashMap<>();
@@ -325,6 +326,7 @@ class Http2UploadsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 20_000, INITIAL_WINDOW_BYTES, INITIAL_WINDOW_BYTES + 1, 70_000, 300_000})
+    @Tag("slow")
     void anUploadThatHasWaitedIsReadOrRefusedWhateverItsLength(int length) throws Exception {
         HttpClient client = connect();
         Reservation all = exhaustBudget();

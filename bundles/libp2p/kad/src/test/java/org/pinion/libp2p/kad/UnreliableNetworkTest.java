@@ -139,6 +139,7 @@ class UnreliableNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void lookupsAndProvidesDoNotWaitForTheTimeoutOfASilentPeer() throws Exception {
         Node owner = node();
         Node seeker = node();

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,6 +203,7 @@ class ApiLocatorTest {
     }
 
     @Test
+    @Tag("slow")
     void aListenerWithTlsGetsAHostThatItsCertificateNames(@TempDir Path folder) throws Exception {
         Path certificate = OwnAuthority.in(folder).file();
         serve("s3", "/ip4/0.0.0.0/tcp/443", Optional.of(new HttpSettings.Tls(certificate, certificate)));

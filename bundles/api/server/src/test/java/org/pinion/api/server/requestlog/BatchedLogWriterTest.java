@@ -74,6 +74,7 @@ class BatchedLogWriterTest {
     }
 
     @Test
+    @Tag("slow")
     void theCallerWritesWhenTheTimersAreLate() {
         IntStream.range(0, MANY).forEach(number -> add("line " + number));
 

@@ -120,6 +120,7 @@ class PemFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void saysHowToReadAKeyThatHasAPassword() throws Exception {
         TestCertificate mine = TestCertificate.of("localhost", "RSA");
         String pkcs8 = TestCertificate.pem(new JcaPKCS8Generator(

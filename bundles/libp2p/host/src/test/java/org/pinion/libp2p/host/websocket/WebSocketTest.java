@@ -24,6 +24,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pinion.libp2p.api.NetworkException;
 import org.pinion.libp2p.api.ProtocolException;
@@ -214,6 +215,7 @@ class WebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void randomBytesNeverCauseAnythingButAProtocolError() {
         Random seeded = new Random(20_260_102);
         for (int i = 0; i < 3000; i++) {
