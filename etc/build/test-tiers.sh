@@ -213,6 +213,8 @@ run_tests() {
         [ -n "$chosen" ] || die "no test class${named:+ of these modules} matches \"$pattern\""
     fi
     if [ $tier = quick ]; then
+        # Quick tests hardly wait, so a third JVM would only load and compile the same code again.
+        test_options=(-Dpinion.test.parallelism=2 "${test_options[@]}")
         summary+=(--quick-seconds 30 --left-out "$(test_sources integration $(tested_modules) | grep -c .)")
         # A class with both quick and slow tests is not certain to be in this tier, so only the modules with peers are narrowed.
         chosen=$(matching -vE "$peer_modules" <<<"$chosen" && test_sources quick $(matching -E "$peer_modules" <<<"$chosen") | modules_of_tests)
