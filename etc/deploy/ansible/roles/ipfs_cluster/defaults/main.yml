@@ -30,7 +30,7 @@ ipfs_cluster_secret: ""
 # crdt or raft.
 ipfs_cluster_consensus: raft
 # kubo: the IPFS node beside the peer; embedded: one inside.
-# For a new cluster, choose embedded and set ipfs_cluster_private to true, which together do what "init --private" does.
+# For a new cluster, choose embedded and set ipfs_cluster_private to true, as "init --private" does.
 ipfs_cluster_ipfs: kubo
 
 # Any other key of service.json, in its form. ipfs_cluster_<component>_<key> does the same for one key.

@@ -220,6 +220,15 @@ final class BucketSession implements OpenBucket {
             // This peer's own records may be out of date.
             checkWrite(confirmed(), key, condition);
         }
+        fitCopiesToOneMember();
+    }
+
+    /** The content is stored with the bucket's copies, before anything else could lower them. */
+    private void fitCopiesToOneMember() {
+        if (module.copies().isTooHigh(view.row()) && module.copies().adjust(reader(), row().key())) {
+            BucketReader reader = tables.barrier();
+            view = new View(reader, reader.buckets().get(row().key()).orElse(row()));
+        }
     }
 
     private void checkWrite(View records, String key, Precondition condition) {
@@ -389,6 +398,7 @@ final class BucketSession implements OpenBucket {
     @Override
     public Upload beginUpload(String key, Map<String, String> attributes) {
         checkWrite(confirmed(), key, Precondition.NONE);
+        fitCopiesToOneMember();
         Pin sample = Pin.of(ObjectContent.EMPTY, module.records().terms(row().key()));
         List<PeerId> holders =
                 Waits.await(module.pinset().get().allocateBlocks(sample), TIMEOUT, "choosing the holders");

@@ -25,13 +25,14 @@ import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 
 /**
- * The copies of a bucket for which nobody has chosen any. Their minimum rises in the bucket's record when the cluster gets its second member, so that
- * all peers derive the same pins from it. Thread-safe; blocks.
+ * The copies of a bucket for which nobody has chosen any. Their minimum is 2, or 1 in a cluster of one member. It changes in the bucket's
+ * record, so that all peers derive the same pins from it. Thread-safe; blocks.
  *
  * @spec bundles/buckets/README.md "The default copies"
  */
 final class DefaultCopies {
     static final int MAXIMUM = 3;
+    private static final int SAFE = 2;
 
     /** How often the only member of a cluster with buckets looks for a second one. */
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -60,24 +61,35 @@ final class DefaultCopies {
         return stored.get().safeCopies();
     }
 
-    /** Raises the minimum of a bucket that the cluster has outgrown, and returns whether it has. */
-    boolean raise(BucketReader barrier, String key) {
+    /** Whether removals have left too few members for a bucket's default minimum. A member that is offline or full still counts. */
+    boolean isTooHigh(BucketRow row) {
+        return hasDefaults(row)
+                && row.bucket().minCopies() == SAFE
+                && tables.quorum().get().voters() == 1
+                && minimum() == 1;
+    }
+
+    /** Fits the minimum of a bucket to the number of members, and returns whether that has changed it. */
+    boolean adjust(BucketReader barrier, String key) {
         BucketRow row =
-                barrier.buckets().get(key).filter(DefaultCopies::isForOneMember).orElse(null);
-        int minimum = row == null ? 1 : minimum();
-        if (row == null || minimum == 1) {
+                barrier.buckets().get(key).filter(DefaultCopies::hasDefaults).orElse(null);
+        if (row == null) {
+            return false;
+        }
+        int minimum = row.bucket().minCopies() == 1 || isTooHigh(row) ? minimum() : SAFE;
+        if (minimum == row.bucket().minCopies()) {
             return false;
         }
         Bucket old = row.bucket();
-        Bucket raised = new Bucket(old.name(), old.user(), old.created(), minimum, MAXIMUM, old.cors());
+        Bucket adjusted = new Bucket(old.name(), old.user(), old.created(), minimum, MAXIMUM, old.cors());
         VersionCommits.commit(
-                tables.commits().begin().put(tables.buckets(), key, new BucketRow(raised, row.deleted())));
+                tables.commits().begin().put(tables.buckets(), key, new BucketRow(adjusted, row.deleted())));
         return true;
     }
 
-    private static boolean isForOneMember(BucketRow row) {
+    private static boolean hasDefaults(BucketRow row) {
         return !row.copiesChosen()
-                && row.bucket().minCopies() == 1
+                && row.bucket().minCopies() <= SAFE
                 && row.bucket().maxCopies() == MAXIMUM;
     }
 
@@ -85,14 +97,14 @@ final class DefaultCopies {
         BucketReader local = tables.local();
         List<BucketRow> rows = local.buckets()
                 .scan("")
-                .filter(row -> isForOneMember(row) && local.exists(row))
+                .filter(row -> hasDefaults(row) && row.bucket().minCopies() == 1 && local.exists(row))
                 .take(minimum() == 1 ? 1 : PAGE);
         if (rows.isEmpty()) {
             return Next.IDLE;
         }
         if (minimum() > 1) {
             // Each write gets a barrier of its own, so that it undoes no change that the bucket has had meanwhile.
-            rows.forEach(row -> raise(tables.barrier(), row.key()));
+            rows.forEach(row -> adjust(tables.barrier(), row.key()));
         }
         return Next.after(INTERVAL);
     }

@@ -150,7 +150,7 @@ final class VersionWriter {
         }
         // The job may not have seen yet that the cluster has grown.
         NewVersion version =
-                new NewVersion(copies.raise(barrier, entry.bucket()) ? tables.barrier() : barrier, entry, terms);
+                new NewVersion(copies.adjust(barrier, entry.bucket()) ? tables.barrier() : barrier, entry, terms);
         committer
                 .get()
                 .commit(

@@ -37,6 +37,9 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
+import org.pinion.spi.consensus.Consensus;
+import org.pinion.spi.consensus.QuorumState;
+import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -62,6 +65,8 @@ public final class Invitations implements EndpointProvider {
 
     private final Parts parts;
     private final Part<Host> host;
+    private final Part<Quorum> quorum;
+    private final Part<Consensus> consensus;
     private final EventLog events;
     private final InvitationStore store;
     private final Admission admission;
@@ -80,6 +85,8 @@ public final class Invitations implements EndpointProvider {
         this.events = events;
         parts = new Parts(context);
         host = parts.of(Host.class, "(pinion.host=cluster)");
+        quorum = parts.of(Quorum.class);
+        consensus = parts.of(Consensus.class);
         store = new InvitationStore(folder.own().resolve("invitations"), executors.clock(), secrets);
         admission = new Admission(parts, host);
         creators = new Creators(parts);
@@ -214,7 +221,7 @@ public final class Invitations implements EndpointProvider {
                 hint(entry, addresses));
     }
 
-    private static String hint(Entry entry, List<Multiaddr> addresses) {
+    private String hint(Entry entry, List<Multiaddr> addresses) {
         String reach = addresses.stream().allMatch(Admission::isLoopback)
                 ? "Warning: this peer has only loopback addresses, so no other machine can join; see cluster.listen_multiaddress."
                 : "The new peer must be able to reach this one at "
@@ -226,7 +233,10 @@ public final class Invitations implements EndpointProvider {
                         + (entry.creator().isOperator()
                                 ? ""
                                 : " " + entry.creator().hint("The invitation also")),
-                reach,
+                reach
+                        + (quorum.now() != null && consensus.get().peers().size() <= 2
+                                ? "\n" + QuorumState.TWO_MEMBERS
+                                : ""),
                 "On the new machine, run:",
                 "  ipfs-cluster-service init --join INVITATION",
                 "  ipfs-cluster-service daemon");

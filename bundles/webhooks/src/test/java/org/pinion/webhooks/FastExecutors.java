@@ -24,12 +24,18 @@ import org.pinion.spi.exec.Workers;
 
 /** Real threads with clocks and timers that run faster, and a wall clock that can jump. */
 final class FastExecutors implements Executors {
-    private static final int SPEED = 100;
+    static final int FAST = 100;
+
+    private final int speed;
 
     private final Executors real = Executors.onClassPath();
     private final Instant start = real.clock().instant();
     private final long startNanos = real.nanoTime();
     private final AtomicLong skippedNanos = new AtomicLong();
+
+    FastExecutors(int speed) {
+        this.speed = speed;
+    }
 
     void skip(Duration time) {
         skippedNanos.addAndGet(time.toNanos());
@@ -46,7 +52,7 @@ final class FastExecutors implements Executors {
 
             @Override
             public Cancellable schedule(Duration delay, Runnable task) {
-                return lane.schedule(delay.dividedBy(SPEED), task);
+                return lane.schedule(delay.dividedBy(speed), task);
             }
 
             @Override
@@ -78,6 +84,6 @@ final class FastExecutors implements Executors {
 
     @Override
     public long nanoTime() {
-        return (real.nanoTime() - startNanos) * SPEED;
+        return (real.nanoTime() - startNanos) * speed;
     }
 }

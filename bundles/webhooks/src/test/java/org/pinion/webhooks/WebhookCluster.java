@@ -80,7 +80,7 @@ import org.pinion.toolkit.internal.MembershipSnapshot;
 
 /** The webhooks of several peers in one process. They share the pin set, the records and the health, which the test controls. */
 final class WebhookCluster implements AutoCloseable {
-    final FastExecutors executors = new FastExecutors();
+    final FastExecutors executors;
     final List<Peer> peers = new ArrayList<>();
     final List<ClusterProblem> problems = new CopyOnWriteArrayList<>();
     final AtomicInteger surveys = new AtomicInteger();
@@ -93,13 +93,21 @@ final class WebhookCluster implements AutoCloseable {
 
     final MemoryClusterRecords records = new MemoryClusterRecords();
     private final Map<Cid, Pin> pins = new ConcurrentHashMap<>();
-    private final Workers network = executors.workers("network", 16, 1024);
-    private final Lane assigner = executors.lane("assigner", 1);
+    private final Workers network;
+    private final Lane assigner;
     private final Duration timeout;
     private final Path folder;
 
     /** @param timeout of a request to a receiver, in real time */
     WebhookCluster(int size, Duration timeout, Path folder) {
+        this(size, timeout, folder, FastExecutors.FAST);
+    }
+
+    /** @param speed how many times faster than real ones its clocks run */
+    WebhookCluster(int size, Duration timeout, Path folder, int speed) {
+        executors = new FastExecutors(speed);
+        network = executors.workers("network", 16, 1024);
+        assigner = executors.lane("assigner", 1);
         this.folder = folder;
         this.timeout = timeout;
         IntStream.rangeClosed(1, size)

@@ -143,7 +143,12 @@ class WebhooksTest {
     @Test
     @Tag("slow")
     void threePeersSendEachEventOfABulkOnce() {
-        WebhookCluster cluster = cluster(3, LONG);
+        // At the usual speed, a thread that waits 30 ms for a core looks like a lost sender, whose successor repeats
+        // its messages.
+        WebhookCluster cluster = new WebhookCluster(3, LONG, folder, 3);
+        opened.push(cluster);
+        subscribe(cluster, "ci", receiver);
+        await("a sender", () -> cluster.senders().size() == 1);
         List<Pin> pins = IntStream.range(0, 600).mapToObj(cluster::pin).toList();
         awaitAccepted("pin.replicated", pins.size());
         pins.forEach(pin -> cluster.pin(pin.withAllocations(List.of(cluster.peers.get(1).id))));

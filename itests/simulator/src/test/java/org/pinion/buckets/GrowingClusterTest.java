@@ -24,11 +24,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pinion.buckets.api.Bucket;
+import org.pinion.buckets.api.OpenBucket;
+import org.pinion.buckets.api.Precondition;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.spi.ClusterException;
+import org.pinion.spi.cluster.PeerRemoval;
 
-/** A bucket that was created in a cluster of one member gets more copies when others join. */
+/** A bucket that was created in a cluster of one member gets more copies when others join, and fewer when they are removed. */
 class GrowingClusterTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -67,6 +70,24 @@ class GrowingClusterTest {
                                         .replicationMin()
                                 == 2);
         assertThat(buckets.open(2).bucket().minCopies()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Mode.class)
+    void theLastMemberAcceptsWritesAgainOnlyOnceTheOtherIsRemoved(Mode mode) {
+        fillAlone(mode);
+        join();
+        cluster.runUntil(LIMIT, () -> buckets.open(0).bucket().minCopies() == 2);
+        cluster.peer(1).node.failure = "unplugged";
+        assertThatThrownBy(() -> buckets.upload(0, "refused", 2)).isInstanceOf(ClusterException.class);
+
+        SimulatedCluster.drain(cluster.peer(0).get(PeerRemoval.class).start(cluster.peer(1).id, true));
+        cluster.settle();
+        OpenBucket bucket = buckets.open(0);
+        bucket.checkWrite("late", Precondition.NONE);
+
+        assertThat(bucket.bucket().minCopies()).isOne();
+        buckets.upload(0, "late", 3);
     }
 
     @Test

@@ -69,6 +69,7 @@ final class PeerRemover implements PeerRemoval {
     private final RaftRemovals raft;
     private final RemovalCatchUp catchUp;
     private final RemovalQuorum witnesses;
+    private final LostMajority lost;
     private final RemovedSecrets secrets;
     private final Consumer<PeerId> forget;
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -97,6 +98,7 @@ final class PeerRemover implements PeerRemoval {
         this.raft = raft;
         this.catchUp = catchUp;
         witnesses = new RemovalQuorum(peer, catchUp);
+        lost = new LostMajority(peer);
         this.secrets = secrets;
         this.forget = forget;
     }
@@ -114,6 +116,11 @@ final class PeerRemover implements PeerRemoval {
                 ? secrets.outlasting(crdt.delegate(new CrdtRemovals.Leave(force, keepSecrets))
                         .orElseGet(() -> new Removal(self, force, keepSecrets, true, true)))
                 : new Removal(peer, force, keepSecrets, true, false);
+    }
+
+    @Override
+    public String recover(boolean isConfirmed) {
+        return lost.recover(isConfirmed, peer -> new Removal(peer, true, true, true, false));
     }
 
     /** Runs a removal to its end, for as long as it makes progress. Blocks. */

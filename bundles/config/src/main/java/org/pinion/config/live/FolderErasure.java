@@ -45,6 +45,13 @@ public final class FolderErasure implements SecretErasure {
 
     @Override
     public Remains erase() throws IOException {
+        // Every change of service.json holds this lock, and one that is under way would bring the file back.
+        synchronized (config) {
+            return eraseFiles();
+        }
+    }
+
+    private Remains eraseFiles() throws IOException {
         LoadedConfig loaded = config.current().loaded();
         Path folder = loaded.folder();
         PrivateFiles.createFolder(PeerPaths.own(folder));

@@ -40,6 +40,14 @@ public interface PeerRemoval {
     Cursor<Progress> start(PeerId peer, boolean force, boolean keepSecrets);
 
     /**
+     * Goes on with the Raft members that respond, although they are no majority, and removes the others. Blocks.
+     *
+     * @param isConfirmed false only finds the lost members, and fails with {@code BAD_REQUEST} and their names
+     * @return what has been done, and what is left to the operator
+     */
+    String recover(boolean isConfirmed);
+
+    /**
      * How far a removal is.
      *
      * @param moved pins that are no longer allocated to the peer

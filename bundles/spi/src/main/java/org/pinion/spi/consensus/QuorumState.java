@@ -25,6 +25,10 @@ import org.pinion.ipld.multiformats.PeerId;
  * @param members all of them, sorted by id
  */
 public record QuorumState(long term, @Nullable PeerId leader, List<Member> members) {
+    /** What to tell an operator whose cluster has or is about to get its second member. */
+    public static final String TWO_MEMBERS =
+            "Two Raft members tolerate no failure: while either is down, the other accepts no writes. A third member ends that.";
+
     /** Copies the list. */
     public QuorumState {
         members = List.copyOf(members);

@@ -61,6 +61,13 @@ interface CopyRecipes extends OnTutorialCluster {
             return peers.split("has been offline").length == 3 ? "" : peers;
         });
 
+        if (cluster().isRaft()) {
+            // Without a majority there is no write of any kind.
+            Program.Result refused = a.ctl("add", "--wait", "--min-copies", "1", "--max-copies", "3", file);
+            assertThat(refused.exitCode()).as("%s", refused).isNotZero();
+            assertThat(refused.out()).contains("a majority of the members");
+            return;
+        }
         for (List<String> command :
                 List.of(List.of("add", "--wait", file), List.of("add", "--name", "lonely", "--replace", file))) {
             Program.Result refused = a.ctlWithin(Duration.ofSeconds(20), command.toArray(String[]::new));

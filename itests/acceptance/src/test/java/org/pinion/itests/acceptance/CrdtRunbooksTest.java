@@ -227,7 +227,11 @@ class CrdtRunbooksTest {
         // The rotation of the secret needs a peer whose secret is fixed by its environment.
         c.with("CLUSTER_SECRET", secret);
 
-        new Runbook(List.of(a, c)).with("SECRET", secret).run("operate/peers-and-disks.md", "Add a peer");
+        new Runbook(List.of(a, c))
+                .with("SECRET", secret)
+                .run(ManualSection.of("operate/peers-and-disks.md", "Add a peer")
+                        .block(0)
+                        .replace("--private", "--private --consensus crdt"));
 
         hello.awaitOn(List.of(c));
         awaitPinSet(List.of(c), pins);

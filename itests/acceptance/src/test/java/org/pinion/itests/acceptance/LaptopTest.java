@@ -95,8 +95,8 @@ class LaptopTest {
     }
 
     @Test
-    void theSameCommandsWorkUnderRaft() throws Exception {
-        placeholders.put("init --private", "init --private --consensus raft");
+    void theSameCommandsWorkUnderCrdt() throws Exception {
+        placeholders.put("init --private", "init --private --consensus crdt");
         followThePages();
     }
 

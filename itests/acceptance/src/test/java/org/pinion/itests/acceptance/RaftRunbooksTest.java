@@ -139,7 +139,7 @@ class RaftRunbooksTest {
 
         // The others still take it for a member that has what it once acknowledged.
         Folders.delete(leader.folder().resolve("raft"));
-        new Runbook(List.of(follower, leader)).run("operate/recovery.md", "The datastore is gone");
+        leader.start("--new-store");
 
         missed.awaitOn(peers);
         awaitMembers(leader, 3);
@@ -191,13 +191,21 @@ class RaftRunbooksTest {
 
     @Test
     @Order(6)
-    void theOnlySurvivorStartsAgainAndTheLostMemberJoinsIt() throws IOException {
+    void theOnlySurvivorGoesOnAndTheLostMemberJoinsItAsANewOne() throws IOException {
+        assertThat(a.ctl("health", "cluster").out()).contains("Two Raft members tolerate no failure");
         b.kill();
-        assertThat(a.ctl("health", "raft").out()).contains(a.id());
-        assertThat(a.stop()).isZero();
+        Await.until(
+                "no leader",
+                Duration.ofMinutes(1),
+                () -> a.ctl("health", "raft").out().contains("no leader") ? "" : "it leads",
+                a::log);
+        assertThat(a.ctl("peers", "recover").out()).contains("nothing was changed", "--force");
 
         new Runbook(peers).run("operate/recovery.md", "Raft: the quorum is lost for good");
 
+        add(a, "added at the survivor").awaitOn(List.of(a));
+        a.ctl("peers", "trust", b.id()).expectSuccess();
+        b.start("--bootstrap", a.clusterAddress());
         first.awaitOn(peers);
         add(b, "added with a new quorum").awaitOn(peers);
     }

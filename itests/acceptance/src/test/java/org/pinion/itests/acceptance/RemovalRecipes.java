@@ -62,23 +62,38 @@ interface RemovalRecipes extends OnTutorialCluster {
         assertThat(Path.of(export + ".records")).doesNotExist();
 
         try (TestPeer intruder = cluster().newMachine()) {
-            intruder.with("CLUSTER_SECRET", secret).service("init", "--private").expectSuccess();
+            String consensus = cluster().isRaft() ? "raft" : "crdt";
+            intruder.with("CLUSTER_SECRET", secret)
+                    .service("init", "--private", "--consensus", consensus)
+                    .expectSuccess();
             intruder.keepShippedSettings().startWithoutWaiting("--bootstrap", a.clusterAddress());
-            // A member reports this once it has the peer's pings, which would have admitted it.
-            awaitProblem(a, "does not trust " + intruder.id());
-            // Its API may open after its first ping.
-            Await.until(
-                    "the intruder knows that it is not admitted",
-                    RaftPeers.LIMIT,
-                    () -> {
-                        String readiness = intruder.get("/health/ready").body();
-                        return readiness.contains("has not admitted this peer") ? "" : "it says: " + readiness;
-                    },
-                    intruder::log);
+            awaitRefusal(a, intruder);
             assertThat(content.isStoredOn(intruder)).isFalse();
             intruder.stop();
             assertThat(filesWith(intruder, content.text())).isEmpty();
         }
+    }
+
+    private void awaitRefusal(TestPeer member, TestPeer intruder) {
+        if (cluster().isRaft()) {
+            Await.until(
+                    "the leader refuses to add the intruder",
+                    RaftPeers.LIMIT,
+                    () -> intruder.log().contains("does not trust " + intruder.id()) ? "" : "not yet",
+                    intruder::log);
+            return;
+        }
+        // A member reports this once it has the peer's pings, which would have admitted it.
+        awaitProblem(member, "does not trust " + intruder.id());
+        // Its API may open after its first ping.
+        Await.until(
+                "the intruder knows that it is not admitted",
+                RaftPeers.LIMIT,
+                () -> {
+                    String readiness = intruder.get("/health/ready").body();
+                    return readiness.contains("has not admitted this peer") ? "" : "it says: " + readiness;
+                },
+                intruder::log);
     }
 
     @Test

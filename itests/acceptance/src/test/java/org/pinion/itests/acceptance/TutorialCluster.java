@@ -80,6 +80,11 @@ final class TutorialCluster implements AutoCloseable {
         members.remove(removed);
     }
 
+    /** An upgraded cluster keeps the consensus that its release chose. */
+    boolean isRaft() {
+        return a().configuration().path("consensus").has("raft");
+    }
+
     TestPeer a() {
         return members.get(0);
     }

@@ -28,6 +28,7 @@ class LayersTest {
     /** Classes of libraries that a bundle carries, with a fault of theirs mended or opened to a subclass. */
     private static final List<String> MENDED = List.of(
             "org.apache.ratis.util.AtomicFileOutputStream.class",
+            "org.apache.ratis.server.impl.DivisionControl.class",
             "org.apache.ratis.server.leader.OpenLogAppender.class");
 
     private static final List<String> VALUES = List.of("org.pinion.ipld");

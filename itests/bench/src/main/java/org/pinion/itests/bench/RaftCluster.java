@@ -26,9 +26,9 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Three peers of one implementation under Raft, on loopback. */
+/** Three peers, or {@code -Draft.members}, of one implementation under Raft, on loopback. */
 final class RaftCluster implements AutoCloseable {
-    private static final int PEERS = 3;
+    private static final int PEERS = Integer.getInteger("raft.members", 3);
 
     private final Path folder;
     private final List<Peer> peers = new ArrayList<>();

@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.document.Documents;
+import org.pinion.json.model.CommandResult;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.cluster.PeerRemoval;
 import org.pinion.spi.cluster.internal.Peers;
@@ -27,6 +29,7 @@ import org.pinion.spi.cluster.internal.Versions;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
+import org.pinion.spi.endpoint.EndpointCommand;
 import org.pinion.spi.endpoint.Parameter;
 import org.pinion.spi.endpoint.Payload;
 import org.pinion.spi.endpoint.Permission;
@@ -108,7 +111,26 @@ final class PeerRoutes {
                                         ApiSchema.BOOLEAN,
                                         "Reports progress about once a second instead of status 204 (Pinion)"))
                         .response(Responses.REMOVAL_PROGRESS)
-                        .rawOf(PeerRoutes::remove));
+                        .rawOf(PeerRoutes::remove),
+                Endpoint.post(
+                                "PeersRecover",
+                                "/peers/recover",
+                                "Goes on with the surviving Raft members when the majority is gone for good")
+                        .tag(Tags.PINION)
+                        .permission(Permission.ADMIN)
+                        .parameters(Parameter.query(
+                                "force",
+                                ApiSchema.BOOLEAN,
+                                "Confirms that the members that do not respond will never run again"))
+                        .response(Documents.json(CommandResult.class))
+                        .command(EndpointCommand.of("peers recover")
+                                .example("{}", "names the members that would be removed, and changes nothing")
+                                .example("{} --force", "removes them, so that the survivors elect a leader")
+                                .describedAs(
+                                        "Run it at any survivor, with all survivors running. It keeps every write that one of them has. Writes that only the lost members had are gone, even if they were acknowledged.")
+                                .shownAs("{message}"))
+                        .jsonOf((self, call) ->
+                                new CommandResult(self.removals.get().recover(call.flag("force")))));
     }
 
     private CompletionStage<Void> add(Exchange exchange) throws IOException {

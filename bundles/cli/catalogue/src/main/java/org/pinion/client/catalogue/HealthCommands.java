@@ -20,9 +20,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import org.pinion.client.ApiException;
 import org.pinion.client.Bandwidth;
 import org.pinion.client.ClusterTroubles;
 import org.pinion.client.GraphDot;
@@ -200,9 +202,25 @@ final class HealthCommands {
             Instant now = call.now();
             call.print(troubles.problems().isEmpty() ? "no problems\n" : "");
             shown.forEach(problem -> call.print(TextRenderer.problem(problem, now)));
+            quorumIfAny(call).ifPresent(state -> noteTolerance(call, state));
             return;
         }
         call.table(TableRows.PROBLEMS, TableRows.problems(shown));
+    }
+
+    /** Under CRDT there is none, and the problems already say why Raft does not respond. */
+    private static Optional<QuorumState> quorumIfAny(CommandRun call) {
+        try {
+            return Optional.of(call.client().quorum());
+        } catch (ApiException none) {
+            return Optional.empty();
+        }
+    }
+
+    private static void noteTolerance(CommandRun call, QuorumState state) {
+        if (state.members().size() == 2) {
+            call.print(QuorumState.TWO_MEMBERS + "\n");
+        }
     }
 
     private static void raft(CommandRun call) {
@@ -214,6 +232,7 @@ final class HealthCommands {
         if (call.encoding() == Encoding.TEXT) {
             PeerId leader = state.leader();
             call.print("term " + state.term() + ", " + (leader == null ? "no leader" : "leader " + leader) + "\n");
+            noteTolerance(call, state);
         }
         call.table(TableRows.QUORUM, TableRows.quorum(state));
     }

@@ -61,7 +61,9 @@ final class InitCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private ServiceCommand program;
 
-    @Option(names = "--consensus", defaultValue = "crdt", description = "consensus component: crdt or raft")
+    @Option(
+            names = "--consensus",
+            description = "consensus component: crdt or raft; by default raft with --private, and otherwise crdt")
     private String consensus = "crdt";
 
     @Option(
@@ -116,6 +118,13 @@ final class InitCommand implements Callable<Integer> {
         }
         if (join.isGiven(program.surroundings)) {
             return join(folder);
+        }
+        boolean follows =
+                "follower".equals(profile.environment(program.surroundings).get("CLUSTER_PROFILE"));
+        if (network.isPrivate()
+                && !follows
+                && !command.commandLine().getParseResult().hasMatchedOption("--consensus")) {
+            consensus = "raft";
         }
         if (network.acceptsPlugins() && !arguments.isEmpty()) {
             throw new CommandFailed(

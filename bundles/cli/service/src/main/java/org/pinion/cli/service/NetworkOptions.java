@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
 final class NetworkOptions {
     @Option(
             names = "--private",
-            description = "give content only to members, and stay off the public IPFS network; implies --ipfs embedded")
+            description =
+                    "give content only to members, and stay off the public IPFS network; implies --ipfs embedded and --consensus raft")
     private boolean isPrivate;
 
     @Option(
@@ -39,6 +40,10 @@ final class NetworkOptions {
 
     boolean isGiven() {
         return isPrivate || swarmKey != null;
+    }
+
+    boolean isPrivate() {
+        return isPrivate;
     }
 
     boolean acceptsPlugins() {

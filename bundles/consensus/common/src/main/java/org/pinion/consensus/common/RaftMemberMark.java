@@ -14,13 +14,18 @@
 package org.pinion.consensus.common;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.datastore.internal.DurableFiles;
 
 /**
- * The empty file that says that a peer has been in a Raft cluster with others, who may still have its pins. It lies beside service.json, so
- * that it outlasts the log and the datastore. Any thread; blocks on the disk.
+ * The file that says that a peer has been in a Raft cluster with others, who may still have its pins. It lists those that are still its fellow
+ * members, and lies beside service.json, so that it outlasts the log and the datastore. Any thread; blocks on the disk.
  *
  * @param peerFolder the peer's folder
  */
@@ -30,10 +35,19 @@ public record RaftMemberMark(Path peerFolder) {
         return !Files.notExists(path());
     }
 
-    /** Durably creates the file, unless it exists. */
-    public void create() throws IOException {
-        if (!exists()) {
-            DurableFiles.replace(path(), out -> {});
+    /** The other members; empty if there is no file, or if this peer has been removed. */
+    public List<PeerId> others() throws IOException {
+        return exists() ? Files.readAllLines(path()).stream().map(PeerId::parse).toList() : List.of();
+    }
+
+    /** Durably lists the other members. */
+    public void record(List<PeerId> others) throws IOException {
+        byte[] lines = others.stream()
+                .map(peer -> peer + "\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.US_ASCII);
+        if (!exists() || !Arrays.equals(lines, Files.readAllBytes(path()))) {
+            DurableFiles.replace(path(), out -> out.write(lines));
         }
     }
 

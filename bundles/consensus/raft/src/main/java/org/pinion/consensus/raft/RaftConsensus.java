@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -70,6 +71,7 @@ import org.pinion.spi.consensus.internal.ConditionalConsensus;
 import org.pinion.spi.consensus.internal.PinVersions;
 import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.consensus.internal.Quorum;
+import org.pinion.spi.consensus.internal.QuorumRecovery;
 import org.pinion.spi.consensus.internal.TrustInForce;
 import org.pinion.spi.consensus.internal.TrustSource;
 import org.pinion.spi.datastore.Datastore;
@@ -108,6 +110,7 @@ import org.slf4j.LoggerFactory;
             Membership.class,
             TrustPolicy.class,
             Quorum.class,
+            QuorumRecovery.class,
             ClusterRecords.class,
             RecordQuorum.class,
             RecordCommits.class,
@@ -124,6 +127,7 @@ public final class RaftConsensus extends StoredRecords
                 Membership,
                 TrustSource,
                 Quorum,
+                QuorumRecovery,
                 SwappableEngine,
                 ProblemSource,
                 FigureSource {
@@ -302,6 +306,10 @@ public final class RaftConsensus extends StoredRecords
             if (arrival == JoinDecision.UNKNOWN) {
                 return; // The supervision timer tries again.
             }
+            List<PeerId> fellows = member.others();
+            boolean joins =
+                    arrival == JoinDecision.AS_NEW_MEMBER || (!fellows.isEmpty() && data.needsRejoin(now, founders()));
+            trust.setFormerMembers(fellows);
             RaftNode started = new RaftNode(
                     new RaftNode.Context(
                             self,
@@ -310,11 +318,15 @@ public final class RaftConsensus extends StoredRecords
                             () -> listeners,
                             recordFeed,
                             trust,
-                            member),
+                            member,
+                            Stream.concat(
+                                            fellows.stream(),
+                                            addresses.stream().flatMap(address -> address.peerId().stream()))
+                                    .toList()),
                     settings,
                     now,
                     data,
-                    arrival == JoinDecision.AS_NEW_MEMBER);
+                    joins);
             if (arrives) {
                 BootstrapJoin.done(now.store());
             }
@@ -329,6 +341,13 @@ public final class RaftConsensus extends StoredRecords
         } catch (IOException | RuntimeException e) {
             failures.failed(e);
         }
+    }
+
+    private int founders() {
+        return 1
+                + (int) settings.initPeerset().stream()
+                        .filter(peer -> !peer.equals(self))
+                        .count();
     }
 
     @Override
@@ -524,6 +543,16 @@ public final class RaftConsensus extends StoredRecords
     }
 
     @Override
+    public CompletionStage<List<PeerId>> lostMembers() {
+        return withNode(running -> running.recovery().lostMembers());
+    }
+
+    @Override
+    public CompletionStage<List<PeerId>> recover() {
+        return withNode(running -> running.recovery().recover());
+    }
+
+    @Override
     public List<Problem> problems() {
         RaftNode running = node;
         return running == null ? failures.problems() : running.problems();
@@ -601,6 +630,10 @@ public final class RaftConsensus extends StoredRecords
     /** The content of a removed peer stays pinned on its IPFS node. */
     private void forget(PinStorage used) {
         try {
+            if (member.exists()) {
+                // It must not ask to be added again at its next start.
+                member.record(List.of());
+            }
             new DataFolder(folder, settings.backupsRotate()).clean(used);
             PinRemovals.keepingContent(used).removeAll((batch, changes) -> {
                 used.store().write(batch, Durability.LATER);

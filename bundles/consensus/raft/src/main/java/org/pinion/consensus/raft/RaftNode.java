@@ -37,6 +37,8 @@ import org.pinion.consensus.raft.log.DataFolder;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RequestId;
+import org.pinion.consensus.raft.membership.JoinRequests;
+import org.pinion.consensus.raft.membership.MajorityRecovery;
 import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.RaftReadiness;
 import org.pinion.consensus.raft.membership.RaftTrust;
@@ -61,6 +63,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.internal.QuorumRecovery;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.exec.Lane;
@@ -99,6 +102,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final VoteGate votes;
     private final MemberManager members;
     private final RaftReadiness readiness;
+    private final MajorityRecovery recovery;
     private final Executors executors;
     private final RaftMemberMark member;
     /** Guards against callbacks that the engine makes before the constructor has finished. */
@@ -115,7 +119,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
      * @param listeners supplies the current listeners for changes of the pin set
      * @param recordFeed reports changes of the records
      * @param trust decides which peers may join and send requests
-     * @param member whether this peer has been in a cluster with others
+     * @param member the others with whom this peer has been in a cluster
+     * @param contacts the peers to ask while this one is no member
      */
     record Context(
             PeerId self,
@@ -124,7 +129,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             Supplier<List<PinsetListener>> listeners,
             RecordFeed recordFeed,
             RaftTrust trust,
-            RaftMemberMark member) {}
+            RaftMemberMark member,
+            List<PeerId> contacts) {}
 
     /** Starts the engine. */
     RaftNode(Context context, RaftSettings settings, PinStorage storage, DataFolder folder, boolean join)
@@ -148,7 +154,9 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             votes = new VoteGate(self, member.exists(), transport, storage, lane);
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout(), this::isNoCandidate);
             machine = new PinStateMachine(storage, records, start.founders().size(), this);
-            engine = RatisEngine.start(self, start.founders(), start.fresh(), folder.path(), settings, rpc, machine);
+            boolean isAlone = start.founders().size() == 1 && !member.exists();
+            engine = RatisEngine.start(
+                    self, start.founders(), start.fresh(), isAlone, folder.path(), settings, rpc, machine);
         } catch (IOException | RuntimeException e) {
             lane.close();
             answers.close();
@@ -170,18 +178,30 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         conditionalCommits = new CommitQueue(
                 lane, group -> checkAtLeader(group, leaderRecords, timeout), executors::nanoTime, timeout);
         commits = new CommitSender(engine, recordWrites, conditionalCommits, records, reads, timeout);
+        recovery = new MajorityRecovery(self, engine, transport, lane);
         requests = new RaftRequestHandler(
-                engine, rpc, leaderWrites, leaderRecords, members, votes, reads, notices, storage.pins());
+                engine,
+                rpc,
+                leaderWrites,
+                leaderRecords,
+                members,
+                recovery,
+                context.trust(),
+                votes,
+                reads,
+                notices,
+                storage.pins());
         transport.serve(
                 new TrustGate(self, context.trust(), engine, transport, executors::nanoTime).guard(requests::handle));
         votes.watch(engine);
+        new JoinRequests(self, engine, members, transport, lane, context.contacts()).schedule();
         readiness.check();
         started = true;
         readiness.ready().thenRun(() -> lane.executeAlways(this::releaseUnpins));
     }
 
     private boolean isNoCandidate() {
-        return votes.isAbstaining() || (started && members.isYielding());
+        return !started || votes.isAbstaining() || members.isYielding();
     }
 
     private void releaseUnpins() {
@@ -223,10 +243,11 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
 
     /** Each new leader commits the configuration again, so a failure here is repeated. */
     @Override
-    public void configurationCommitted(int count) {
+    public void configurationCommitted(List<PeerId> committed) {
         try {
-            if (count > 1) {
-                member.create();
+            if (committed.contains(self) && (committed.size() > 1 || member.exists())) {
+                member.record(
+                        committed.stream().filter(peer -> !peer.equals(self)).toList());
             }
         } catch (IOException e) {
             LOG.warn("cannot record in {} that this peer is a member: {}", member.peerFolder(), e.toString());
@@ -319,6 +340,10 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     /** Returns the members in the newest configuration of the log. */
     List<PeerId> configuration() {
         return engine.members();
+    }
+
+    QuorumRecovery recovery() {
+        return recovery;
     }
 
     /** Returns the membership manager. */

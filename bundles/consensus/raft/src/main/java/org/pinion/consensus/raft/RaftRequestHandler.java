@@ -24,7 +24,9 @@ import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RequestId;
+import org.pinion.consensus.raft.membership.MajorityRecovery;
 import org.pinion.consensus.raft.membership.MemberManager;
+import org.pinion.consensus.raft.membership.RaftTrust;
 import org.pinion.consensus.raft.membership.VoteGate;
 import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
@@ -44,6 +46,8 @@ record RaftRequestHandler(
         LeaderPinWrites leaderWrites,
         LeaderRecordWrites recordWrites,
         MemberManager members,
+        MajorityRecovery recovery,
+        RaftTrust trust,
         VoteGate votes,
         RecordReads reads,
         CommitNotices notices,
@@ -83,7 +87,12 @@ record RaftRequestHandler(
             case CONDITIONAL_COMMIT ->
                 respond(notifyCommit, recordWrites.commit(ConditionalCommit.decodeAll(ByteBuffer.wrap(content))));
             case READ_RECORDS -> CompletableFuture.completedFuture(reads.serve(content));
-            case ADD_PEER -> members.addAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
+            case ADD_PEER -> add(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
+            case LAST_ENTRY -> CompletableFuture.completedFuture(recovery.lastEntry());
+            case RECOVER -> {
+                recovery.recoverFor(sender, content);
+                yield CompletableFuture.completedFuture(new byte[0]);
+            }
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case STATUS ->
                 CompletableFuture.completedFuture(
@@ -94,6 +103,14 @@ record RaftRequestHandler(
             }
             default -> engine.handle(sender, type, content);
         };
+    }
+
+    private CompletionStage<Void> add(PeerId peer) {
+        if (engine.members().contains(peer)) {
+            // It may be trusted only as a member, and has to be removed before it is added again.
+            trust.trust(peer);
+        }
+        return recovery.makeRoomFor(peer).thenCompose(done -> members.addAsLeader(peer));
     }
 
     private static CompletionStage<byte[]> respond(

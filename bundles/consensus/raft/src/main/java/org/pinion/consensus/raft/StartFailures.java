@@ -39,7 +39,7 @@ final class StartFailures {
     void failed(Exception failure) {
         String text = "raft cannot start with " + folder + " and keeps retrying (" + reason(failure)
                 + "). If the log is damaged, start this peer with --bootstrap while the others have a leader;"
-                + " if they cannot elect one, recover with state export and state import";
+                + " if they cannot elect one, run \"ipfs-cluster-ctl peers recover\" at one of them";
         Problem before = problem;
         if (before == null || !before.text().equals(text)) {
             LOG.error("{}", text);

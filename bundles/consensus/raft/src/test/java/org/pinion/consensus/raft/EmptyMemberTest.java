@@ -139,7 +139,7 @@ class EmptyMemberTest {
     }
 
     @Test
-    void aMemberThatLostOnlyItsLogHasToJoinAgain() throws IOException {
+    void aMemberThatLostOnlyItsLogRejoinsByItself() throws IOException {
         List<TestPeer> peers = start("a", "b", "c");
         pin(peers.get(2), 1);
         peers.get(2).close();
@@ -147,12 +147,7 @@ class EmptyMemberTest {
         pin(peers.get(0), 2);
         cluster.set(TestPeer.NEW_STORE, true);
 
-        try (TestPeer refused = cluster.startWithoutWaiting("c")) {
-            await(
-                    "it names the remedy",
-                    () -> refused.consensus().problems().toString().contains("add --bootstrap"));
-        }
-        awaitPins(cluster.rejoin("c"), 2);
+        awaitPins(cluster.start("c"), 2);
     }
 
     @Test
@@ -202,7 +197,8 @@ class EmptyMemberTest {
                     () -> !refused.consensus().problems().isEmpty()
                             || refused.consensus().leader().isPresent());
             assertThat(refused.consensus().problems().toString())
-                    .contains("was a member", "--bootstrap", "state import");
+                    .contains("former members", "--bootstrap", "state import");
+            assertThat(refused.consensus().leader()).isEmpty();
         }
     }
 

@@ -24,11 +24,13 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fails when an upgrade of Ratis changes a class that this bundle replaces or extends. */
+/** Fails when an upgrade of Ratis changes a class that this bundle replaces, extends or reaches into. */
 class PatchedRatisTest {
     @ParameterizedTest
     @CsvSource({
         "util/AtomicFileOutputStream, c89e04d9d5e989e6",
+        "server/impl/RaftServerImpl, 155c0da2d94ab5c4",
+        "server/impl/LeaderStateImpl, 469c7b0751e4a3f2",
         "util/AwaitForSignal, e8d353dfb28dafd0",
         "server/leader/LogAppenderDefault, eaef6d9cfc2c28a4",
         "server/leader/LogAppenderBase, 07533bcbe5ba6d7c",

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.libp2p.api.Host;
@@ -49,6 +50,22 @@ final class StepCounts {
 
     /** The parts of a snapshot are held back until this completes. */
     volatile CompletableFuture<Void> snapshotGate = CompletableFuture.completedFuture(null);
+
+    /** Gets each part of a snapshot and each request with a configuration, and returns whether it is sent. */
+    volatile BooleanSupplier membershipStep = () -> true;
+
+    volatile boolean isDeaf;
+
+    /** Lets the next step of a membership change pass, and completes then. No response arrives after it. */
+    CompletableFuture<Void> ignoreResponsesAfterStep() {
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        membershipStep = () -> {
+            isDeaf = true;
+            passed.complete(null);
+            return true;
+        };
+        return passed;
+    }
 
     void reset() {
         otherRequests.set(0);
@@ -78,6 +95,10 @@ final class StepCounts {
                         byte kind = frame.get();
                         appendRequests.addAndGet(kind == APPEND ? 1 : 0);
                         otherRequests.addAndGet(kind > LAST_OF_RATIS ? 1 : 0);
+                        if ((kind == SNAPSHOT || (kind == APPEND && hasConfiguration(frame.duplicate())))
+                                && !membershipStep.getAsBoolean()) {
+                            return new CompletableFuture<Void>();
+                        }
                         CompletableFuture<Void> turn = gate;
                         if (kind == APPEND && hasEntries(frame)) {
                             heartbeats.set(heartbeatGate);
@@ -89,7 +110,13 @@ final class StepCounts {
                         }
                         return turn.thenCompose(open -> ((Stream) stream).write(message));
                     }
-                    return invoke(method, stream, arguments);
+                    Object result = invoke(method, stream, arguments);
+                    return method.getName().equals("read")
+                            ? ((CompletionStage<?>) result)
+                                    .thenCompose(read -> isDeaf
+                                            ? new CompletableFuture<>()
+                                            : CompletableFuture.<Object>completedFuture(read))
+                            : result;
                 });
     }
 
@@ -97,6 +124,13 @@ final class StepCounts {
         return AppendEntriesRequestProto.parseFrom(afterKind.position(afterKind.position() + Long.BYTES))
                         .getEntriesCount()
                 > 0;
+    }
+
+    private static boolean hasConfiguration(ByteBuffer afterKind) throws IOException {
+        return AppendEntriesRequestProto.parseFrom(afterKind.position(afterKind.position() + Long.BYTES))
+                .getEntriesList()
+                .stream()
+                .anyMatch(entry -> entry.hasConfigurationEntry());
     }
 
     private static Object invoke(Method method, Object target, Object[] arguments) throws Throwable {

@@ -98,6 +98,13 @@ final class TestCluster implements AutoCloseable {
                 List.of());
     }
 
+    /** A peer with {@code --bootstrap}, which nobody adds unless it asks. */
+    TestPeer startJoining(String name, PeerId member) {
+        TestPeer peer = new TestPeer(key(name), running(), folder.resolve(name), List.of(member), settings, List.of());
+        running.add(peer);
+        return peer;
+    }
+
     private TestPeer start(String name, boolean joins, List<PinsetListener> listeners) {
         TestPeer peer = launch(name, joins, listeners);
         join(peer.consensus().ready().toCompletableFuture());

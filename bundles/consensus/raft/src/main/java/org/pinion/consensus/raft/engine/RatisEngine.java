@@ -50,6 +50,7 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.DivisionControl;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -65,6 +66,7 @@ import org.pinion.consensus.raft.replication.SerialAppends;
 import org.pinion.consensus.raft.statemachine.PinStateMachine;
 import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.consensus.raft.support.RaftSettings;
+import org.pinion.consensus.raft.support.Recoveries;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
@@ -95,6 +97,7 @@ public final class RatisEngine implements AutoCloseable {
 
     private final ReplicationGuard admission;
     private final SerialAppends appends;
+    private final Libp2pRaftRpc rpc;
 
     private final PinStateMachine machine;
     private final ClientId client = ClientId.randomId();
@@ -103,8 +106,10 @@ public final class RatisEngine implements AutoCloseable {
     /** Spares each write the decoding of the leader's ID. */
     private volatile @Nullable PeerId lastLeader;
 
-    private RatisEngine(RaftPeerId self, RaftServer server, PinStateMachine machine, RaftSettings settings)
+    private RatisEngine(
+            RaftPeerId self, RaftServer server, Libp2pRaftRpc rpc, PinStateMachine machine, RaftSettings settings)
             throws IOException {
+        this.rpc = rpc;
         this.self = self;
         this.server = server;
 
@@ -121,11 +126,13 @@ public final class RatisEngine implements AutoCloseable {
      *
      * @param founders the initial members if there is no log yet; empty to wait until a leader adds this peer
      * @param fresh whether there is no log yet
+     * @param isAlone whether this peer is probably the only member
      */
     public static RatisEngine start(
             PeerId self,
             Collection<PeerId> founders,
             boolean fresh,
+            boolean isAlone,
             Path folder,
             RaftSettings settings,
             Libp2pRaftRpc rpc,
@@ -146,11 +153,11 @@ public final class RatisEngine implements AutoCloseable {
                             founders.stream().map(RatisEngine::peer).toList()))
                     .setOption(fresh ? StartupOption.FORMAT : StartupOption.RECOVER)
                     .setStateMachine(machine)
-                    .setProperties(RatisProperties.of(settings, folder))
+                    .setProperties(RatisProperties.of(settings, folder, isAlone))
                     .setParameters(parameters)
                     .build();
             server.start();
-            return new RatisEngine(id(self), server, machine, settings);
+            return new RatisEngine(id(self), server, rpc, machine, settings);
         } catch (IOException | RuntimeException e) {
             machine.stopSoon();
             if (server != null) {
@@ -287,20 +294,42 @@ public final class RatisEngine implements AutoCloseable {
         }
     }
 
-    /** Returns the members, sorted. */
+    /** Returns the members, sorted. During a change they include the one that joins or leaves, because an election may need it. */
     public List<PeerId> members() {
         RaftConfiguration configuration = division.getRaftConf();
         ParsedMembers known = parsed;
         if (known == null || !known.configuration.equals(configuration)) {
             known = new ParsedMembers(
                     configuration,
-                    configuration.getCurrentPeers().stream()
+                    configuration.getAllPeers().stream()
                             .map(member -> peer(member.getId()))
                             .sorted()
                             .toList());
             parsed = known;
         }
         return known.members;
+    }
+
+    /** Whether a member is being added or removed. */
+    public boolean isChangingMembers() {
+        return DivisionControl.isChangingMembers(division);
+    }
+
+    /** At the leader, the followers that have not accepted a request for some time; otherwise none. */
+    public List<PeerId> silentFollowers(Duration time) {
+        return division.getInfo().isLeader() ? rpc.silentFollowers(time) : List.of();
+    }
+
+    /** The last entry, which a snapshot may have replaced. */
+    public TermIndex lastEntry() {
+        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        return last == null ? machine.getLastAppliedTermIndex() : last;
+    }
+
+    /** Has this peer stand for election among the survivors alone. Returns false if there is a leader. */
+    public boolean continueWith(List<PeerId> survivors) throws IOException {
+        return DivisionControl.replaceMembers(
+                division, survivors.stream().map(RatisEngine::peer).toList(), Recoveries.nextTerm(term()));
     }
 
     /** Returns the index of the configuration entry that lists the current members. */
@@ -365,6 +394,7 @@ public final class RatisEngine implements AutoCloseable {
 
     /** Changes the configuration to these members. Leader only. */
     public CompletableFuture<Void> setMembers(Collection<PeerId> members) {
+        dropFormerFollowers();
         SetConfigurationRequest request = new SetConfigurationRequest(
                 client,
                 self,
@@ -372,6 +402,11 @@ public final class RatisEngine implements AutoCloseable {
                 calls.incrementAndGet(),
                 members.stream().map(RatisEngine::peer).toList());
         return reply(() -> server.setConfigurationAsync(request)).thenApply(done -> null);
+    }
+
+    /** See {@link DivisionControl#dropFormerFollowers}. */
+    public void dropFormerFollowers() {
+        DivisionControl.dropFormerFollowers(division);
     }
 
     /** Ensures that there is a snapshot to send to a new member. */

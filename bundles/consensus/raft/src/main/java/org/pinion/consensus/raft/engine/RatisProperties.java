@@ -36,17 +36,18 @@ public final class RatisProperties {
 
     private static final int MAX_MESSAGE_BYTES = 2 << 20;
     private static final Duration MIN_FIRST_ELECTION = Duration.ofMillis(50);
+    private static final Duration ELECTION_ALONE = Duration.ofMillis(10);
 
     private RatisProperties() {}
 
-    static RaftProperties of(RaftSettings settings, Path folder) {
+    static RaftProperties of(RaftSettings settings, Path folder, boolean isAlone) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new Libp2pRpcType());
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
         RaftServerConfigKeys.setRemovedGroupsDir(properties, new File(folder.toFile(), "removed"));
         // After a long pause of the process, step down and continue instead of shutting down.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
-        times(settings, properties);
+        times(settings, isAlone, properties);
         log(settings, properties);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, settings.snapshotThreshold());
@@ -56,13 +57,16 @@ public final class RatisProperties {
         return properties;
     }
 
-    private static void times(RaftSettings settings, RaftProperties properties) {
+    private static void times(RaftSettings settings, boolean isAlone, RaftProperties properties) {
         Duration least = settings.heartbeatTimeout();
         Duration most = least.plus(settings.electionTimeout());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(least));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(most));
         // At the start there is no leader to wait for, so the first election can come sooner.
         Duration first = least.dividedBy(5).compareTo(MIN_FIRST_ELECTION) > 0 ? least.dividedBy(5) : MIN_FIRST_ELECTION;
+        if (isAlone) {
+            first = ELECTION_ALONE;
+        }
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, time(first));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, time(first.multipliedBy(3)));
         // Threads wake up late on a busy machine. A needless candidate is rejected by the peers that still hear the

@@ -91,8 +91,19 @@ public final class DataFolder {
                 && !LogRecovery.hasLog(folder)) {
             throw new IOException("this peer had a raft log, but there is none in " + folder
                     + ". If its disk is not mounted, mount it. If the log is lost for good, start the peer once"
-                    + " with --new-store or PINION_NEW_STORE=true, and with --bootstrap if there are other members");
+                    + " with --new-store or PINION_NEW_STORE=true");
         }
+    }
+
+    /**
+     * Whether a former member has lost its log, and has to be added again by the others. One that {@code init_peerset} lists among three or more
+     * takes its place again from there, unless it still has its old pin set.
+     */
+    public boolean needsRejoin(PinStorage storage, int founders) throws IOException {
+        return known(storage) == null
+                && !backups.isOfReference()
+                && Files.notExists(backups.restoredPins())
+                && (founders <= 2 || NAME_ROW.get(storage.store()) != null);
     }
 
     /**

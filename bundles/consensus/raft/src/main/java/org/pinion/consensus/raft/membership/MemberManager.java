@@ -43,8 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds and removes members through the leader, one at a time, transfers leadership, and detects this peer's own
- * removal.
+ * Adds and removes members through the leader, one at a time, and transfers leadership.
  */
 public final class MemberManager {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.raft");
@@ -71,10 +70,10 @@ public final class MemberManager {
     private final Executors executors;
     private final RaftHealth health;
     private final RaftTrust trust;
-    private volatile @Nullable List<PeerId> membersWithoutUs;
+    private final RemovalWatch removal;
+    private final CompletableFuture<?> firstInquiry;
     private volatile @Nullable Long yieldsUntilNanos;
-    /** The index of the newest configuration that included this peer, or -1. */
-    private long memberSince = -1;
+
     /** Confined to the lane. */
     private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
 
@@ -96,6 +95,8 @@ public final class MemberManager {
         health = new RaftHealth(executors.clock());
         changes = executors.workers("consensus.raft.changes", 2, MAX_CHANGES);
         lane = executors.lane("consensus.raft.members", MAX_TASKS);
+        removal = new RemovalWatch(self, engine, peer -> status(peer, STATUS_TIMEOUT));
+        firstInquiry = removal.ask(engine.members());
         lane.schedule(WATCH_INTERVAL, this::watch);
     }
 
@@ -103,37 +104,19 @@ public final class MemberManager {
      * Returns the members, sorted. That is only this peer before it has been added, and excludes it after its removal.
      */
     public List<PeerId> current() {
-        List<PeerId> members = engine.members();
-        observe(members);
-        List<PeerId> others = membersWithoutUs;
+        List<PeerId> members = removal.members();
+        List<PeerId> others = removal.membersWithoutUs();
         return others != null ? others : members.contains(self) ? members : List.of(self);
     }
 
     /** Returns true if this peer is a voting member. */
     boolean isMember() {
-        List<PeerId> members = engine.members();
-        observe(members);
-        return members.contains(self);
+        return removal.members().contains(self);
     }
 
     /** Returns true if this peer was a member and has been removed. */
     public boolean isRemoved() {
-        return membersWithoutUs != null;
-    }
-
-    private void observe(List<PeerId> members) {
-        observe(members, engine.membersSince());
-    }
-
-    /**
-     * Detects a removal. An older configuration returns if the leader fails while adding this peer; that is not one.
-     */
-    private synchronized void observe(List<PeerId> members, long since) {
-        if (members.contains(self)) {
-            memberSince = Math.max(memberSince, since);
-        } else if (memberSince >= 0 && since > memberSince && !members.isEmpty()) {
-            removed(members);
-        }
+        return removal.membersWithoutUs() != null;
     }
 
     /** Adds a member, forwarding the request to the leader if necessary. */
@@ -143,21 +126,19 @@ public final class MemberManager {
 
     /** Removes a member, forwarding the request to the leader if necessary. */
     public CompletableFuture<Void> remove(PeerId peer) {
-        if (peer.equals(self) && isRemoved()) {
-            return CompletableFuture.completedFuture(null);
-        }
         return atLeader(RequestType.REMOVE_PEER, peer, () -> removeAsLeader(peer))
                 .thenRun(() -> {
                     if (peer.equals(self)) {
-                        membersWithoutUs = engine.members().stream()
-                                .filter(one -> !one.equals(self))
-                                .toList();
+                        removal.removed(without(engine.members(), self));
                     }
                 });
     }
 
     private CompletableFuture<Void> atLeader(RequestType type, PeerId peer, Supplier<CompletableFuture<Void>> here) {
         return withRetries(settings.waitForLeaderTimeout(), () -> {
+            if (type == RequestType.REMOVE_PEER && peer.equals(self) && isRemoved()) {
+                return CompletableFuture.completedFuture(null);
+            }
             PeerId leader = engine.leader();
             if (leader == null) {
                 return CompletableFuture.failedFuture(
@@ -209,6 +190,7 @@ public final class MemberManager {
                 if (!view.waiting()) {
                     return CompletableFuture.completedFuture(null);
                 }
+
                 List<PeerId> others = without(members, peer);
                 return setMembers(others).thenCompose(removed -> addNew(others, peer));
             });
@@ -328,33 +310,14 @@ public final class MemberManager {
             transport.protect(without(view.members(), self));
             health.sample(view, engine.highestCommitIndex());
             health.claimedBy(engine.takeForeignLeader());
+            engine.dropFormerFollowers();
+            if (isRemoved() && engine.isLeader()) {
+                // Its followers were left behind too, and ask about that only when they have no leader.
+                var unused = outsideEngineLocks(this::resign);
+            }
         }
-        if (isMember() && !isRemoved() && (!engine.isAlive() || engine.leader() == null)) {
-            askWhetherRemoved();
-        }
+        removal.askIfInDoubt();
         lane.schedule(WATCH_INTERVAL, this::watch);
-    }
-
-    /**
-     * A removed member receives no more messages, not even about its removal. Its engine just stops when it requests a
-     * vote from the leader.
-     */
-    private void askWhetherRemoved() {
-        long since = engine.membersSince();
-        for (PeerId other : without(engine.members(), self)) {
-            status(other).thenAccept(theirs -> {
-                if (theirs.membersSince() > since) {
-                    observe(theirs.members(), theirs.membersSince());
-                }
-            });
-        }
-    }
-
-    private void removed(List<PeerId> others) {
-        if (membersWithoutUs == null) {
-            LOG.info("this peer was removed; members are {}", others);
-            membersWithoutUs = others;
-        }
     }
 
     /** Transfers leadership to the first member that can take it; fails if none can. */
@@ -396,10 +359,13 @@ public final class MemberManager {
         return engine.transferTo(null, TRANSFER_TIMEOUT);
     }
 
-    /** Whether this peer has just resigned, and leaves the next election to the others. Thread-safe. */
+    /**
+     * Whether this peer leaves elections to the others. It does when it has just resigned, when it has been removed, and after its start until it
+     * has asked whether the cluster has gone on without it. Thread-safe.
+     */
     public boolean isYielding() {
         Long until = yieldsUntilNanos;
-        return until != null && executors.nanoTime() - until < 0;
+        return isRemoved() || !firstInquiry.isDone() || (until != null && executors.nanoTime() - until < 0);
     }
 
     /** Transfers leadership before this peer stops. Blocks for a few seconds at most. */
@@ -418,7 +384,7 @@ public final class MemberManager {
     }
 
     public void close() {
-        observe(engine.members());
+        var unused = removal.members();
         lane.close();
         changes.close();
     }

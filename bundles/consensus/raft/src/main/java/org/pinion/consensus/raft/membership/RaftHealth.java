@@ -91,8 +91,10 @@ final class RaftHealth {
                     + " Former members that have all lost their data found one only after \"state import\"";
         }
         return members.isEmpty()
-                ? "a cluster that has one adds this peer, see --bootstrap"
-                : "a majority of " + members + " run and can reach each other";
+                ? "a cluster that has one adds this peer, which asks its former members and those of --bootstrap."
+                        + " If none of them has the pins any more, found a new cluster with \"state import\""
+                : "a majority of " + members
+                        + " run and can reach each other. If they are gone for good, run \"ipfs-cluster-ctl peers recover\"";
     }
 
     /** Returns the conditions that have lasted longer than their threshold. */

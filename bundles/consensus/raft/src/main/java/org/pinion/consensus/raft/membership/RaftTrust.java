@@ -32,6 +32,7 @@ public final class RaftTrust implements TrustSource {
     private final TrustedPeers peers;
     private final Supplier<@Nullable Datastore> store;
     private final Supplier<@Nullable List<PeerId>> members;
+    private volatile List<PeerId> formerMembers = List.of();
 
     /**
      * Reads the records if there is a datastore. Blocks on it.
@@ -52,6 +53,11 @@ public final class RaftTrust implements TrustSource {
     /** Applies a new value of {@code trusted_peers}. */
     public void configure(TrustInForce listed) {
         peers.configure(listed);
+    }
+
+    /** Trusts the members that this peer had before it lost its log, until it gets a configuration again. */
+    public void setFormerMembers(List<PeerId> former) {
+        formerMembers = former;
     }
 
     /** Reads the records again. Blocks on the datastore. */
@@ -88,7 +94,7 @@ public final class RaftTrust implements TrustSource {
             synchronized (this) { // An older list of members must not replace a newer one.
                 List<PeerId> current = members.get();
                 if (current != null) {
-                    peers.setMembers(current);
+                    peers.setMembers(current.isEmpty() ? formerMembers : current);
                 }
             }
         }

@@ -18,6 +18,7 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -83,6 +84,7 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
             case VOTE -> {
                 RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(content);
                 check(sender, request.getServerRequest());
+                admission.check(sender, request);
                 yield done(server.requestVote(request));
             }
             case APPEND -> {
@@ -145,6 +147,15 @@ public final class Libp2pRaftRpc implements ServerFactory, RaftServerRpc {
         if (appender != null && !appender.isStopped()) {
             appender.notifyCommit();
         }
+    }
+
+    /** The followers that have not accepted a request for some time. */
+    public List<PeerId> silentFollowers(Duration time) {
+        return appenders.values().stream()
+                .filter(appender -> !appender.isStopped()
+                        && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() > time.toMillis())
+                .map(FollowerAppender::peer)
+                .toList();
     }
 
     @Override

@@ -18,10 +18,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.DivisionControl;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
+import org.pinion.consensus.raft.support.Recoveries;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -34,7 +38,7 @@ import org.pinion.spi.ErrorCode;
  * up again.
  *
  * <p>A peer that is a single-member cluster accepts none: the sender leads a different cluster whose entries have the
- * same indexes.
+ * same indexes. Neither does a peer follow or elect a member that a recovery has left behind.
  */
 public final class ReplicationGuard {
     private final RaftServer.Division division;
@@ -63,8 +67,25 @@ public final class ReplicationGuard {
         return foreignLeader.getAndSet(null);
     }
 
+    /** Admits a request for a vote. A peer without a log stays out of elections. */
+    void check(PeerId candidate, RequestVoteRequestProto request) {
+        checkNotLeftBehind(candidate, request.getCandidateTerm());
+        if (!waiting) {
+            DivisionControl.startVoting(division);
+        }
+    }
+
+    /** A reply would tell it this peer's term, with which its entries could replace those of the survivors. */
+    private void checkNotLeftBehind(PeerId sender, long term) {
+        if (Recoveries.separate(term, division.getInfo().getCurrentTerm())
+                && division.getRaftConf().getPeer(RaftPeerId.valueOf(sender.toString())) == null) {
+            throw new ClusterException(ErrorCode.FORBIDDEN, "the cluster has been recovered without " + sender);
+        }
+    }
+
     /** Admits entries if this peer has a log or is receiving its first one. */
     void check(PeerId leader, AppendEntriesRequestProto request) {
+        checkNotLeftBehind(leader, request.getLeaderTerm());
         check(leader, request.getInitializing());
     }
 
@@ -73,6 +94,7 @@ public final class ReplicationGuard {
      * along.
      */
     void check(PeerId leader, InstallSnapshotRequestProto request) {
+        checkNotLeftBehind(leader, request.getLeaderTerm());
         LogEntryProto members = request.getLastRaftConfigurationLogEntryProto();
         check(
                 leader,

@@ -53,6 +53,7 @@ import org.pinion.consensus.raft.snapshot.SnapshotFile;
 import org.pinion.consensus.raft.storage.PinRemovals;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.storage.RecordStorage;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -104,8 +105,8 @@ public final class PinStateMachine extends BaseStateMachine {
         /** The leader or its term has changed. */
         void leaderChanged();
 
-        /** A configuration with this many members is committed. */
-        void configurationCommitted(int members);
+        /** A configuration with these members is committed. */
+        void configurationCommitted(List<PeerId> members);
 
         /** A committed entry cannot be written. Called repeatedly until the write succeeds. */
         void applyBlocked();
@@ -439,7 +440,10 @@ public final class PinStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        observer.configurationCommitted(configuration.getPeersCount());
+        observer.configurationCommitted(configuration.getPeersList().stream()
+                .map(member -> PeerId.parse(member.getId().toStringUtf8()))
+                .sorted()
+                .toList());
     }
 
     @Override

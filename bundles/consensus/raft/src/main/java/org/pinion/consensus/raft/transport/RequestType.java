@@ -41,7 +41,11 @@ public enum RequestType {
     /** A member that is full or behind reads a page of records. */
     READ_RECORDS(11),
     /** A follower wraps another request, and gets the leader's commit index with its response. */
-    WITH_COMMIT_INDEX(12);
+    WITH_COMMIT_INDEX(12),
+    /** A survivor asks another one for the term and the index of its last entry. */
+    LAST_ENTRY(13),
+    /** A survivor asks the one with the newest log to go on with the given members. */
+    RECOVER(14);
 
     private static final RequestType[] ALL = values();
 
