@@ -79,7 +79,7 @@ class GrowingClusterTest {
         join();
         cluster.runUntil(LIMIT, () -> buckets.open(0).bucket().minCopies() == 2);
         cluster.peer(1).node.failure = "unplugged";
-        assertThatThrownBy(() -> buckets.upload(0, "refused", 2)).isInstanceOf(ClusterException.class);
+        assertThatThrownBy(() -> buckets.put(0, "refused", 2)).isInstanceOf(ClusterException.class);
 
         SimulatedCluster.drain(cluster.peer(0).get(PeerRemoval.class).start(cluster.peer(1).id, true));
         cluster.settle();

@@ -177,7 +177,7 @@ class ContributedEndpointsTest {
 
         assertThat(run("peers-drain")).isEqualTo("1\n2\n");
         assertThat(run("trash-ls")).isEmpty();
-        assertThat(complete("peers", "")).containsExactly("add", "drain", "ls", "rm");
+        assertThat(complete("peers", "")).containsExactly("add", "drain", "ls", "recover", "rm");
         assertThat(complete("trash", "")).containsExactly("ls");
         for (String name : List.of("swap", "pin", "events")) {
             assertThat(registered.get(name)).isSameAs(before.get(name));
