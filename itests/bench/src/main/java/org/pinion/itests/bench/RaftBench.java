@@ -32,7 +32,7 @@ import org.pinion.itests.testkit.TestPeer;
 final class RaftBench {
 
     private static final List<String> ROWS =
-            ContentOptions.choice("raft.rows", List.of("join", "warm", "nowhere", "memory"));
+            ContentOptions.choice("raft.rows", List.of("join", "members", "warm", "nowhere", "memory"));
     private static final int PINS = 200_000;
     private static final int CLIENTS = 32;
     private static final int TURNS = Integer.getInteger("pinion.bench.rounds", 3);
@@ -57,6 +57,9 @@ final class RaftBench {
     void run() throws Exception {
         if (ROWS.contains("join")) {
             joining();
+        }
+        if (ROWS.contains("members")) {
+            new RaftMembersBench(folder, table).run();
         }
         Optional<Others> others = Others.find("raft of the reference");
         try (PinClient client = new PinClient()) {

@@ -26,9 +26,9 @@ import org.pinion.itests.testkit.KuboNode;
 import org.pinion.itests.testkit.TestCluster;
 import org.pinion.itests.testkit.TestPeer;
 
-/** Three peers, or {@code -Draft.members}, of one implementation under Raft, on loopback. */
+/** Three peers of one implementation under Raft, on loopback. */
 final class RaftCluster implements AutoCloseable {
-    private static final int PEERS = Integer.getInteger("raft.members", 3);
+    private static final int PEERS = 3;
 
     private final Path folder;
     private final List<Peer> peers = new ArrayList<>();
@@ -49,8 +49,14 @@ final class RaftCluster implements AutoCloseable {
 
     /** Starts Pinion peers with the IPFS node that {@code node} configures, and waits for a leader. */
     void startPinion(Path distribution, Consumer<ObjectNode> node) throws IOException, InterruptedException {
+        startPinion(distribution, PEERS, node);
+    }
+
+    /** The same with another number of members. */
+    void startPinion(Path distribution, int members, Consumer<ObjectNode> node)
+            throws IOException, InterruptedException {
         List<TestPeer> all = new ArrayList<>();
-        for (int i = 0; i < PEERS; i++) {
+        for (int i = 0; i < members; i++) {
             all.add(newPeer(distribution, folder, "peer" + i));
         }
         List<String> ids = all.stream().map(TestPeer::id).toList();

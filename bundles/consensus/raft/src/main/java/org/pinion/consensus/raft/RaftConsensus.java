@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -306,7 +307,11 @@ public final class RaftConsensus extends StoredRecords
             if (arrival == JoinDecision.UNKNOWN) {
                 return; // The supervision timer tries again.
             }
-            List<PeerId> fellows = member.others();
+            List<PeerId> named = addresses.stream()
+                    .flatMap(address -> address.peerId().stream())
+                    .filter(peer -> !peer.equals(self))
+                    .toList();
+            List<PeerId> fellows = formerMembers(named);
             boolean joins =
                     arrival == JoinDecision.AS_NEW_MEMBER || (!fellows.isEmpty() && data.needsRejoin(now, founders()));
             trust.setFormerMembers(fellows);
@@ -319,10 +324,7 @@ public final class RaftConsensus extends StoredRecords
                             recordFeed,
                             trust,
                             member,
-                            Stream.concat(
-                                            fellows.stream(),
-                                            addresses.stream().flatMap(address -> address.peerId().stream()))
-                                    .toList()),
+                            Stream.concat(fellows.stream(), named.stream()).toList()),
                     settings,
                     now,
                     data,
@@ -340,6 +342,20 @@ public final class RaftConsensus extends StoredRecords
             cannotStart(e);
         } catch (IOException | RuntimeException e) {
             failures.failed(e);
+        }
+    }
+
+    /** None if {@code --bootstrap} names only strangers, because this peer then moves to another cluster. */
+    private List<PeerId> formerMembers(List<PeerId> named) {
+        try {
+            List<PeerId> others = member.others();
+            return named.isEmpty() || !Collections.disjoint(named, others) ? others : List.of();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn(
+                    "cannot read the former members in {}, so this peer needs --bootstrap if it has no log: {}",
+                    member.peerFolder(),
+                    e.toString());
+            return List.of();
         }
     }
 

@@ -180,17 +180,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         commits = new CommitSender(engine, recordWrites, conditionalCommits, records, reads, timeout);
         recovery = new MajorityRecovery(self, engine, transport, lane);
         requests = new RaftRequestHandler(
-                engine,
-                rpc,
-                leaderWrites,
-                leaderRecords,
-                members,
-                recovery,
-                context.trust(),
-                votes,
-                reads,
-                notices,
-                storage.pins());
+                engine, rpc, leaderWrites, leaderRecords, members, recovery, votes, reads, notices, storage.pins());
         transport.serve(
                 new TrustGate(self, context.trust(), engine, transport, executors::nanoTime).guard(requests::handle));
         votes.watch(engine);

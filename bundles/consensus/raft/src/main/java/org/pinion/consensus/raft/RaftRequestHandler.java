@@ -26,7 +26,6 @@ import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.MajorityRecovery;
 import org.pinion.consensus.raft.membership.MemberManager;
-import org.pinion.consensus.raft.membership.RaftTrust;
 import org.pinion.consensus.raft.membership.VoteGate;
 import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
@@ -47,7 +46,6 @@ record RaftRequestHandler(
         LeaderRecordWrites recordWrites,
         MemberManager members,
         MajorityRecovery recovery,
-        RaftTrust trust,
         VoteGate votes,
         RecordReads reads,
         CommitNotices notices,
@@ -106,10 +104,7 @@ record RaftRequestHandler(
     }
 
     private CompletionStage<Void> add(PeerId peer) {
-        if (engine.members().contains(peer)) {
-            // It may be trusted only as a member, and has to be removed before it is added again.
-            trust.trust(peer);
-        }
+
         return recovery.makeRoomFor(peer).thenCompose(done -> members.addAsLeader(peer));
     }
 

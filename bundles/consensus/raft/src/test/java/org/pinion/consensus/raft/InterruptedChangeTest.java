@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 import org.pinion.spi.consensus.QuorumState;
 
 /** A join, a removal or a rejoin is cut off before one of the leader's requests, and either side starts again. */
@@ -51,6 +52,8 @@ class InterruptedChangeTest {
     @BeforeEach
     void makeCluster() {
         cluster = new TestCluster(folder);
+        // The tests need to know the leader, which a busy machine must not replace.
+        cluster.set("heartbeat.timeout", "2s");
     }
 
     @AfterEach
@@ -111,9 +114,10 @@ class InterruptedChangeTest {
         awaitPins(last, 2);
     }
 
-    /** The leader removes the member in two steps, and adds it in three. */
+    /** The leader removes the member in two steps and adds it in three, which takes at least six requests. */
+    @LongTest
     @ParameterizedTest
-    @CsvSource({"1, LEADER", "4, LEADER", "5, LEADER", "7, LEADER", "4, OTHER", "7, OTHER"})
+    @CsvSource({"1, LEADER", "4, LEADER", "5, LEADER", "6, LEADER", "4, OTHER", "6, OTHER"})
     void aMemberWithAnEmptyDiskCompletesItsRejoin(int step, Crashed crashed) throws IOException {
         TestPeer first = cluster.start("first");
         TestPeer second = cluster.start("second");
@@ -148,6 +152,24 @@ class InterruptedChangeTest {
 
         awaitMembers(2, empty, second);
         awaitPins(empty, 1);
+    }
+
+    @Test
+    void aMemberThatMovesToAnotherClusterDoesNotRejoinItsFormerOne() throws IOException {
+        // Of several clusters, a joining peer asks the one with the highest term.
+        cluster.start("former").close();
+        TestPeer former = cluster.start("former");
+        emptyDisk(cluster.start("moving"));
+        await("no leader", () -> former.consensus().leader().isEmpty());
+        cluster.id("founder");
+        TestPeer founder = cluster.start("founder");
+
+        pin(founder, 1);
+
+        TestPeer moving = cluster.startJoining("moving", founder.id());
+
+        awaitMembers(2, founder, moving);
+        awaitPins(moving, 1);
     }
 
     private void emptyDisk(TestPeer peer) throws IOException {

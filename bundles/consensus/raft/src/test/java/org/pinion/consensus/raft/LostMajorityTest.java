@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.itests.testkit.Await;
+import org.pinion.itests.testkit.LongTest;
 
 /** What survivors do when members are gone for good. */
 @Tag("slow")
@@ -45,6 +46,8 @@ class LostMajorityTest {
     @BeforeEach
     void makeCluster() {
         cluster = new TestCluster(folder);
+        // The tests need to know the leader, which a busy machine must not replace.
+        cluster.set("heartbeat.timeout", "2s");
     }
 
     @AfterEach
@@ -113,6 +116,7 @@ class LostMajorityTest {
     }
 
     @Test
+    @LongTest
     void nineMembersOutlastTheLossOfFour() {
         List<TestPeer> peers = IntStream.range(0, 9)
                 .mapToObj(number -> cluster.start("peer" + number))

@@ -14,6 +14,7 @@
 package org.pinion.consensus.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.pinion.consensus.raft.TestPins.PATIENCE;
 import static org.pinion.consensus.raft.TestPins.awaitPins;
 import static org.pinion.consensus.raft.TestPins.pin;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -108,6 +110,27 @@ class RaftSnapshotsTest {
         awaitNoSnapshotFile();
         awaitPins(cluster.start("c"), pins);
         awaitNoSnapshotFile();
+    }
+
+    @Test
+    void aMemberExportsNothingWhileItInstallsASnapshot() {
+        TestPeer leader = cluster.start("a");
+        pin(leader, 1);
+        List<String> exports = new CopyOnWriteArrayList<>();
+
+        try (TestPeer joining = cluster.startWithoutAdding("b")) {
+            joining.beforeWrite(() -> {
+                if (joining.changedRecords().contains(TestPeer.SNAPSHOT)
+                        && joining.pins().size() == 0) {
+                    exports.add(catchThrowable(() -> joining.consensus().checkWhole())
+                            .getMessage());
+                }
+            });
+            TestCluster.join(leader.consensus().addPeer(joining.id()).toCompletableFuture());
+            awaitPins(joining, 1);
+        }
+
+        assertThat(exports).isNotEmpty().allMatch(refusal -> refusal.contains("installing a snapshot"));
     }
 
     @Test
