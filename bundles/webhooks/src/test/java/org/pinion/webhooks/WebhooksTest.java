@@ -82,6 +82,14 @@ class WebhooksTest {
         return cluster;
     }
 
+    /** At the usual speed, a thread that waits 30 ms for a core looks like a lost sender, whose successor repeats its messages. */
+    private WebhookCluster slowerCluster(int size, int speed, String... events) {
+        WebhookCluster cluster = new WebhookCluster(size, LONG, folder, speed);
+        opened.push(cluster);
+        subscribe(cluster, "ci", receiver, events);
+        return cluster;
+    }
+
     private static void subscribe(WebhookCluster cluster, String name, Receiver to, String... events) {
         to.secret = cluster.peers
                 .get(0)
@@ -143,11 +151,7 @@ class WebhooksTest {
     @Test
     @Tag("slow")
     void threePeersSendEachEventOfABulkOnce() {
-        // At the usual speed, a thread that waits 30 ms for a core looks like a lost sender, whose successor repeats
-        // its messages.
-        WebhookCluster cluster = new WebhookCluster(3, LONG, folder, 3);
-        opened.push(cluster);
-        subscribe(cluster, "ci", receiver);
+        WebhookCluster cluster = slowerCluster(3, 3);
         await("a sender", () -> cluster.senders().size() == 1);
         List<Pin> pins = IntStream.range(0, 600).mapToObj(cluster::pin).toList();
         awaitAccepted("pin.replicated", pins.size());
@@ -235,7 +239,7 @@ class WebhooksTest {
 
     @Test
     void anotherPeerSendsWhatTheDeadSenderHadQueuedAndWhatHappenedSince() {
-        WebhookCluster cluster = cluster(3, LONG);
+        WebhookCluster cluster = slowerCluster(3, 12);
         await("a sender", () -> cluster.senders().size() == 1);
         WebhookCluster.Peer sender = cluster.senders().get(0);
         receiver.status = 500;
@@ -262,7 +266,7 @@ class WebhooksTest {
 
     @Test
     void bothSidesOfAPartitionSendTheSameIdsAndOneSenderRemains() {
-        WebhookCluster cluster = cluster(2, LONG, "pin.removed");
+        WebhookCluster cluster = slowerCluster(2, 12, "pin.removed");
         cluster.peers.get(1).isolated = true;
         cluster.unpin(cluster.pin(1));
         await("both send", () -> receiver.received.size() == 2);
@@ -335,7 +339,7 @@ class WebhooksTest {
 
     @Test
     void aReceiverThatIsGoneGetsNothingFromAnySenderUntilItIsEnabled() {
-        WebhookCluster cluster = cluster(2, LONG, "pin.removed");
+        WebhookCluster cluster = slowerCluster(2, 12, "pin.removed");
         receiver.status = 410;
         cluster.unpin(cluster.pin(1));
         await(

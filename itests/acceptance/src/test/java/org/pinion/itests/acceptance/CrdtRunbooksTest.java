@@ -46,7 +46,7 @@ import org.pinion.itests.testkit.Program;
 import org.pinion.itests.testkit.TestPeer;
 
 /**
- * The pages of Start create a cluster, and the runbooks for CRDT then run on it, all as they stand in the manual. The cases run in
+ * The pages of Start create a cluster with {@code --consensus crdt}, and the runbooks for CRDT then run on it, all as they stand in the manual. The cases run in
  * order, and later ones need the earlier ones.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -77,7 +77,9 @@ class CrdtRunbooksTest {
         peers = List.of(a, b);
         runbook = new Runbook(peers);
 
-        runbook.run(FIRST_CLUSTER, "Start the first peer");
+        runbook.run(ManualSection.of(FIRST_CLUSTER, "Start the first peer")
+                .block(0)
+                .replace("--private", "--private --consensus crdt"));
         secret = new ObjectMapper()
                 .readTree(a.folder().resolve("service.json").toFile())
                 .at("/cluster/secret")

@@ -117,7 +117,9 @@ class NetworksTest {
 
                 move c 4 3
                 moved=$SECONDS
-                cid=$(echo moved | ctl c add -Q --local -)
+                # Raft accepts no write at c until it has reached the leader from its new address.
+                adds() { cid=$(echo moved | ctl c add -Q --local -); }
+                until_true adds
                 until_true holds a "$cid"
                 until_true holds b "$cid"
                 echo "after the change of address, the pin spread in $((SECONDS - moved)) s"
@@ -134,7 +136,7 @@ class NetworksTest {
         withKubo("""
                 for name in a b public stranger; do place $name; done
                 start_kubo stranger
-                peer a --private
+                peer a --private --consensus crdt
                 peer b --join "$(ctl a peers invite)"
                 copies_later a b
                 status() { inside b curl --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' "${@:2}" | grep -x "$1"; }
