@@ -31,6 +31,7 @@ import org.pinion.client.upload.MultipartBody;
 import org.pinion.common.http.wire.ClientConnection;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.json.model.CommandResult;
 import org.pinion.json.model.records.ImportedRecords;
 import org.pinion.spi.Alert;
 import org.pinion.spi.ConnectGraph;
@@ -194,6 +195,15 @@ public final class ClusterClient extends ClusterTopics implements AutoCloseable 
                 "/peers/" + encode(idOrName).replace("+", "%20") + "?progress=true&force=" + force
                         + (keepSecrets ? "&keep-secrets=true" : ""),
                 in -> in.read(PeerRemoval.Progress.class));
+    }
+
+    /**
+     * Goes on with the surviving Raft members when the majority is gone for good. Pinion only.
+     *
+     * @param force false changes nothing, and fails with status 400 and the names of the lost members
+     */
+    public CommandResult recoverPeers(boolean force) {
+        return http.one("POST", "/peers/recover?force=" + force, in -> in.read(CommandResult.class));
     }
 
     /** What differs between the settings of the contacted peer and another's, and should not. Pinion only. */

@@ -39,7 +39,6 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.QuorumState;
-import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -65,7 +64,7 @@ public final class Invitations implements EndpointProvider {
 
     private final Parts parts;
     private final Part<Host> host;
-    private final Part<Quorum> quorum;
+
     private final Part<Consensus> consensus;
     private final EventLog events;
     private final InvitationStore store;
@@ -85,7 +84,7 @@ public final class Invitations implements EndpointProvider {
         this.events = events;
         parts = new Parts(context);
         host = parts.of(Host.class, "(pinion.host=cluster)");
-        quorum = parts.of(Quorum.class);
+
         consensus = parts.of(Consensus.class);
         store = new InvitationStore(folder.own().resolve("invitations"), executors.clock(), secrets);
         admission = new Admission(parts, host);
@@ -233,13 +232,17 @@ public final class Invitations implements EndpointProvider {
                         + (entry.creator().isOperator()
                                 ? ""
                                 : " " + entry.creator().hint("The invitation also")),
-                reach
-                        + (quorum.now() != null && consensus.get().peers().size() <= 2
-                                ? "\n" + QuorumState.TWO_MEMBERS
-                                : ""),
+                reach + (hasOrGetsTwoRaftMembers() ? "\n" + QuorumState.TWO_MEMBERS : ""),
                 "On the new machine, run:",
                 "  ipfs-cluster-service init --join INVITATION",
                 "  ipfs-cluster-service daemon");
+    }
+
+    private boolean hasOrGetsTwoRaftMembers() {
+        Consensus current = consensus.now();
+        return current != null
+                && current.leader().isPresent()
+                && current.peers().size() <= 2;
     }
 
     private Stream<Entry> open() {

@@ -59,7 +59,7 @@ class CommandConventionTest {
             Map.entry("import", "kubo pinning-service"),
             Map.entry("ipfs", "gc kept"),
             Map.entry("names", "history rollback import-key export-key rm-key"),
-            Map.entry("peers", "invite trust distrust drain retire states swap"),
+            Map.entry("peers", "invite trust distrust drain retire recover states swap"),
             Map.entry("plugins", "rollback"),
             Map.entry("pin", "update owners adopt"),
             Map.entry("placement", "violations"),

@@ -111,9 +111,17 @@ class GeneratedClientTest {
         api.services.put(Quorum.class, () -> CompletableFuture.completedFuture(quorum));
         api.services.put(History.class, (dryRun, force) -> CompletableFuture.completedFuture(report));
         api.services.put(FollowerTemplates.class, () -> CompletableFuture.completedFuture(template));
-        api.services.put(
-                PeerRemoval.class,
-                (peer, force, keepSecrets) -> Cursor.of(List.of(new PeerRemoval.Progress(1, 0, 0, true))));
+        api.services.put(PeerRemoval.class, new PeerRemoval() {
+            @Override
+            public Cursor<Progress> start(PeerId peer, boolean force, boolean keepSecrets) {
+                return Cursor.of(List.of(new Progress(1, 0, 0, true)));
+            }
+
+            @Override
+            public String recover(boolean isConfirmed) {
+                return "recovered";
+            }
+        });
         api.services.put(ClusterConfig.class, GeneratedClientTest::settings);
         api.services.put(
                 UploadLookups.class,
