@@ -39,6 +39,7 @@ import org.pinion.spi.config.PeerFolder;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.consensus.QuorumState;
+import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.endpoint.ApiSchema;
 import org.pinion.spi.endpoint.Declaration;
 import org.pinion.spi.endpoint.Endpoint;
@@ -240,9 +241,7 @@ public final class Invitations implements EndpointProvider {
 
     private boolean hasOrGetsTwoRaftMembers() {
         Consensus current = consensus.now();
-        return current != null
-                && current.leader().isPresent()
-                && current.peers().size() <= 2;
+        return current instanceof Quorum && current.peers().size() <= 2;
     }
 
     private Stream<Entry> open() {

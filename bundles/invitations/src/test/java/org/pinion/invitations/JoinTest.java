@@ -197,6 +197,18 @@ class JoinTest {
     }
 
     @Test
+    void anInvitationSaysThatTwoRaftMembersTolerateNoFailure() throws IOException {
+        InvitingPeer inviter = inviter("raft", "embedded", Map.of());
+        assertThat(inviter.invitations.create("1h", "", Creator.OPERATOR).hint())
+                .contains("tolerate no failure");
+
+        inviter.members.addAll(List.of(join("b", inviter.invite()), join("c", inviter.invite()), inviter.host.id()));
+
+        assertThat(inviter.invitations.create("1h", "", Creator.OPERATOR).hint())
+                .doesNotContain("tolerate");
+    }
+
+    @Test
     void aRaftPeerOfAnOpenNetworkJoinsAtItsFirstStartAndIsTrustedByARecord() throws IOException {
         InvitingPeer inviter = inviter("raft", "embedded", Map.of("CLUSTER_SECRET", ""));
         PeerId invited = join("new", inviter.invite());
