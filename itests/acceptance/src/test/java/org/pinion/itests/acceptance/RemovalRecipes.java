@@ -68,7 +68,12 @@ interface RemovalRecipes extends OnTutorialCluster {
                     .expectSuccess();
             intruder.keepShippedSettings().startWithoutWaiting("--bootstrap", a.clusterAddress());
             awaitRefusal(a, intruder);
-            assertThat(content.isStoredOn(intruder)).isFalse();
+            // A Raft peer's log shows the refusal before its API opens.
+            Await.until(
+                    "the intruder's API",
+                    RaftPeers.LIMIT,
+                    () -> content.isStoredOn(intruder) ? "it has the content" : "",
+                    intruder::log);
             intruder.stop();
             assertThat(filesWith(intruder, content.text())).isEmpty();
         }
