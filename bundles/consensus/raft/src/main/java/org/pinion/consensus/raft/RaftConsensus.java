@@ -299,6 +299,7 @@ public final class RaftConsensus extends StoredRecords
             }
             if (mayFound) {
                 member.delete();
+                data.abandonJoin(now);
             }
             boolean arrives = !addresses.isEmpty() && !BootstrapJoin.isDone(now) && !data.awaitsFirstEntry(now);
             JoinDecision arrival = arrives

@@ -222,6 +222,14 @@ public final class DataFolder {
         return begin(storage, List.of());
     }
 
+    /** Stops waiting to be added, unless a leader has sent something already. */
+    public void abandonJoin(PinStorage storage) throws IOException {
+        Start known = known(storage);
+        if (known != null && known.founders().isEmpty() && storage.applied() == null) {
+            clean(storage);
+        }
+    }
+
     private Start begin(PinStorage storage, List<PeerId> founders) throws IOException {
         WriteBatch batch = create(founders);
         PinStorage.installed(batch, 0);
