@@ -81,6 +81,7 @@ assert call("add_lookup", body=models.AddLookupBody(upload="", peers=[], blocks=
 assert len(lines(models.ID, call("peers"))) == 2
 assert call("peer_add", body=models.PeerAdd(peer)).id
 assert lines(models.RemovalProgress, call("peer_remove", peer, progress=True))[-1].done
+assert call("peers_recover", force=True).message == "recovered"
 call("setting_differences", peer)
 assert call("metrics", "freespace")
 assert "event: peer_up" in call("events", after="0-0")

@@ -29,6 +29,7 @@ import org.pinion.consensus.raft.membership.MemberManager;
 import org.pinion.consensus.raft.membership.VoteGate;
 import org.pinion.consensus.raft.reads.RecordReads;
 import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
+import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.LeaderPinWrites;
@@ -92,6 +93,10 @@ record RaftRequestHandler(
                 yield CompletableFuture.completedFuture(new byte[0]);
             }
             case REMOVE_PEER -> members.removeAsLeader(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
+            case REMOVED -> {
+                members.learn(MemberStatus.decode(content));
+                yield CompletableFuture.completedFuture(new byte[0]);
+            }
             case STATUS ->
                 CompletableFuture.completedFuture(
                         engine.view().withPins(pins.size()).encode());

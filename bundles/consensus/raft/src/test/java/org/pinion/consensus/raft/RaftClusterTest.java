@@ -79,6 +79,19 @@ class RaftClusterTest {
         awaitPins(second, 3);
     }
 
+    /** A forced removal replaces the cluster secret next, after which the removed member could ask nobody. */
+    @Test
+    @Tag("slow")
+    void aRemovedMemberKnowsItWhenTheRemovalReturns() {
+        TestPeer first = cluster.start("a");
+        TestPeer removed = cluster.start("b");
+
+        TestCluster.join(first.consensus().removePeer(removed.id()).toCompletableFuture());
+        removed.disconnect();
+
+        removed.awaitRemoved();
+    }
+
     @Test
     @Tag("slow")
     void whoWasRemovedWhileItWasAwayFindsOutAndCleans() {

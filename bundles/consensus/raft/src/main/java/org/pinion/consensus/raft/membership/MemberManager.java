@@ -52,6 +52,7 @@ public final class MemberManager {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(2);
     /** The timeout of a membership change, which includes sending the pin set to a new member. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
@@ -245,8 +246,20 @@ public final class MemberManager {
                     ? transferLeadership()
                             .thenCompose(done -> CompletableFuture.failedFuture(new ClusterException(
                                     ErrorCode.UNAVAILABLE, "leadership was transferred; retry with the new leader")))
-                    : setMembers(without(members, peer));
+                    : setMembers(without(members, peer)).thenCompose(removed -> announceRemoval(peer));
         });
+    }
+
+    /** The caller may cut the former member off next. One that does not respond finds out when it asks. */
+    private CompletableFuture<Void> announceRemoval(PeerId peer) {
+        return transport
+                .request(peer, RequestType.REMOVED, engine.view().encode(), NOTICE_TIMEOUT)
+                .handle((done, silent) -> null);
+    }
+
+    /** Takes note of the status of a leader that has removed this peer. */
+    public void learn(MemberStatus leaders) {
+        removal.learn(leaders);
     }
 
     private CompletableFuture<Void> change(PeerId peer, Supplier<CompletableFuture<Void>> change) {

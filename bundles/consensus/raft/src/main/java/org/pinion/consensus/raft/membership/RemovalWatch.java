@@ -100,6 +100,13 @@ final class RemovalWatch {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
+    /** As a response to {@link #ask}. */
+    void learn(MemberStatus theirs) {
+        if (members().contains(self)) {
+            received(theirs, engine.membersSince());
+        }
+    }
+
     private void received(MemberStatus theirs, long ownSince) {
         if (theirs.members().contains(self) || theirs.members().isEmpty()) {
             return;

@@ -45,7 +45,9 @@ public enum RequestType {
     /** A survivor asks another one for the term and the index of its last entry. */
     LAST_ENTRY(13),
     /** A survivor asks the one with the newest log to go on with the given members. */
-    RECOVER(14);
+    RECOVER(14),
+    /** The leader sends its status to a member that it has removed. */
+    REMOVED(15);
 
     private static final RequestType[] ALL = values();
 
