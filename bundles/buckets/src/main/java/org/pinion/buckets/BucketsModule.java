@@ -17,6 +17,7 @@ import org.pinion.spi.access.internal.AuditLog;
 import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.LocalPrivacy;
@@ -38,7 +39,8 @@ record BucketsModule(
         Executors executors) {
     static BucketsModule start(Parts parts, Executors executors) {
         BucketTables tables = BucketTables.open(parts);
-        VersionCommits commits = new VersionCommits(tables, executors);
+        VersionCommits commits =
+                new VersionCommits(tables, new ObjectPins(tables, parts.of(PinOwners.class)), executors);
         BucketSettings settings = new BucketSettings(tables);
         ObjectRecords records = new ObjectRecords(commits);
         BucketUsage usage = new BucketUsage(tables);

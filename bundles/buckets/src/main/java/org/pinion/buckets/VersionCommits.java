@@ -31,6 +31,7 @@ import org.pinion.ipld.dag.Utf8Order;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.exec.Executors;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
@@ -44,7 +45,7 @@ import org.pinion.toolkit.table.Commit;
  *
  * @spec bundles/buckets/README.md "A write"
  */
-record VersionCommits(BucketTables tables, Executors executors) {
+record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors) {
     /** A version that is dated further ahead comes from a wrong clock. */
     static final Duration MAX_SKEW = Duration.ofHours(1);
 
@@ -75,21 +76,56 @@ record VersionCommits(BucketTables tables, Executors executors) {
             BucketReader reader = attempt == 0 ? barrier : tables.barrier();
             List<ObjectVersion> versions = reader.versions(entry.slot());
             check.accept(reader, versions.stream().filter(reader::isLive).findFirst());
-            ObjectVersion newest = versions.isEmpty() ? null : versions.get(0);
-            ObjectVersion placed = entry.committedAt(executors.clock().millis(), newest);
-            Commit commit = addBeginning(tables.commits().begin(), placed);
-            if (isConditional || (entry.isObject() && tables.checksConditions())) {
-                commit.requireFirstKey(tables.keys(), placed.slot(), newest == null ? "" : newest.rowKey());
-            }
-            Stream.concat(versions.stream(), consumed.stream())
-                    .takeWhile(next -> hasRoom(commit))
-                    .forEachOrdered(ending ->
-                            addEnd(commit, reader, ending, endOf(ending, reasonOf(ending, entry), placed.began())));
-            if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
+            if (replacing(reader, entry, isConditional, versions, consumed)
+                            .commit()
+                            .commit(Durability.MAJORITY)
+                    != Outcome.REJECTED) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** One attempt of {@link #put}, together with the pin of new content. Returns false if nothing was written. */
+    boolean putWithPin(
+            BucketReader reader,
+            ObjectVersion entry,
+            BiConsumer<BucketReader, Optional<ObjectVersion>> check,
+            DerivedPin pin) {
+        List<ObjectVersion> versions = reader.versions(entry.slot());
+        check.accept(reader, versions.stream().filter(reader::isLive).findFirst());
+        Replacement next = replacing(reader, entry, entry.isObject(), versions, List.of());
+        pins.addFirst(next.commit(), reader, next.placed(), pin, next.ended().size() == versions.size());
+        if (!next.commit().hasPins()) {
+            return false;
+        }
+        next.ended().forEach(ended -> pins.addRemoval(next.commit(), reader, ended));
+        return next.commit().commit(Durability.MAJORITY) != Outcome.REJECTED;
+    }
+
+    /** A commit that begins one version and ends others. */
+    private record Replacement(Commit commit, ObjectVersion placed, List<ObjectVersion> ended) {}
+
+    private Replacement replacing(
+            BucketReader reader,
+            ObjectVersion entry,
+            boolean isConditional,
+            List<ObjectVersion> versions,
+            List<ObjectVersion> consumed) {
+        ObjectVersion newest = versions.isEmpty() ? null : versions.get(0);
+        ObjectVersion placed = entry.committedAt(executors.clock().millis(), newest);
+        Commit commit = addBeginning(tables.commits().begin(), placed);
+        if (isConditional || (entry.isObject() && tables.checksConditions())) {
+            commit.requireFirstKey(tables.keys(), placed.slot(), newest == null ? "" : newest.rowKey());
+        }
+        List<ObjectVersion> ended = new ArrayList<>();
+        Stream.concat(versions.stream(), consumed.stream())
+                .takeWhile(next -> hasRoom(commit))
+                .forEachOrdered(ending -> {
+                    addEnd(commit, reader, ending, endOf(ending, reasonOf(ending, entry), placed.began()));
+                    ended.add(ending);
+                });
+        return new Replacement(commit, placed, ended);
     }
 
     /** The bytes of a part live on in its object, unless another part with its number has discarded them. */
@@ -225,8 +261,10 @@ record VersionCommits(BucketTables tables, Executors executors) {
     void end(BucketReader reader, List<ObjectVersion> versions, Reason reason) {
         List<ObjectVersion> oldestFirst = new ArrayList<>(versions);
         Collections.reverse(oldestFirst);
-        inCommits(
-                oldestFirst, (commit, ending) -> addEnd(commit, reader, ending, endOf(ending, reason, ending.began())));
+        inCommits(oldestFirst, (commit, ending) -> {
+            addEnd(commit, reader, ending, endOf(ending, reason, ending.began()));
+            pins.addRemoval(commit, reader, ending);
+        });
     }
 
     /** Ends versions of distinct keys at a majority. It stops at the first commit that is rejected, or that {@code guard} refuses; that may add conditions. */
@@ -274,7 +312,23 @@ record VersionCommits(BucketTables tables, Executors executors) {
         }
     }
 
+    /** A commit with pins is sent only once, whereas one without them waits for an election. Repeating its ends is harmless. */
+    private static boolean commitWithPins(Commit commit) {
+        try {
+            return commit.commit(Durability.MAJORITY) != Outcome.REJECTED;
+        } catch (ClusterException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     static void commit(Commit commit) {
+        if (commit.hasPins() && commitWithPins(commit)) {
+            return;
+        }
+        commit.dropPins();
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
                 return;

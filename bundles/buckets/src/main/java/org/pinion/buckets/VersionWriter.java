@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.pinion.buckets.api.BucketException;
 import org.pinion.buckets.api.StoredObject;
@@ -32,6 +33,7 @@ import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.guard.Guards;
 
@@ -227,6 +229,18 @@ final class VersionWriter {
             } else {
                 admit(admitted(), this::put);
             }
+        }
+
+        @Override
+        public boolean commit(DerivedPin pin) {
+            AtomicBoolean hasPin = new AtomicBoolean();
+            admit(admitted(), () -> {
+                hasPin.set(terms.consumed().isEmpty() && commits.putWithPin(barrier, entry, this::check, pin));
+                if (!hasPin.get()) {
+                    put();
+                }
+            });
+            return hasPin.get();
         }
 
         /** After a failed commit the owner stays, because the version may still take effect. */

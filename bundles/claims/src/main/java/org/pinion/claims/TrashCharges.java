@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
@@ -148,9 +149,9 @@ final class TrashCharges {
                 sum -= before.bytes;
             }
             if (after != null) {
-                batch.put(BY_CONTENT, key, after)
-                        .put(BY_END, endKey(after), after)
-                        .put(BY_MARK, after.mark, after);
+                byte[] value = CHARGE.encode(after);
+                Stream.of(BY_CONTENT.key(key), BY_END.key(endKey(after)), BY_MARK.key(after.mark))
+                        .forEach(row -> batch.put(Space.META, row, value));
                 sum += after.bytes;
             }
             disk.write(

@@ -132,6 +132,16 @@ public final class PinStateComponent
     }
 
     @Override
+    public Optional<Page> afterWithoutDerived(Position position, int limit) {
+        return stored().afterWithoutDerived(position, limit);
+    }
+
+    @Override
+    public void markStagedAsDerived() {
+        stored().markStagedAsDerived();
+    }
+
+    @Override
     public Cursor<Group> groups(@Nullable Key after) {
         return stored().groups(after);
     }

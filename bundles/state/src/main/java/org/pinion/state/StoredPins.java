@@ -91,12 +91,14 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
     private final RemovalJournal journal;
     private final Map<Cid, Optional<Pin>> staged = new HashMap<>();
     private final GroupWriter groups;
+    private final DerivedChanges derived = new DerivedChanges();
     private volatile StateHead head;
     private StateHead stagedHead;
     private byte @Nullable [] stagedHeadRow;
     private boolean stagedClear;
     private boolean indexed;
     private boolean isStaging;
+    private boolean stagedDerived;
 
     private StoredPins(Datastore store, PinCodec codec) {
         this.store = store;
@@ -176,6 +178,16 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
     @Override
     public Optional<Page> after(Position position, int limit) {
         return ChangeLog.read(store, head, position, limit);
+    }
+
+    @Override
+    public Optional<Page> afterWithoutDerived(Position position, int limit) {
+        return derived.readOthers(store, head, position, limit);
+    }
+
+    @Override
+    public void markStagedAsDerived() {
+        stagedDerived = isStaging;
     }
 
     @Override
@@ -393,7 +405,11 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     private void endStaging(boolean written) {
         if (isStaging) {
+            if (written && stagedDerived) {
+                derived.add(head, stagedHead);
+            }
             endBatch(written);
+            stagedDerived = false;
             stagedClear = false;
             staged.clear();
             isStaging = false;

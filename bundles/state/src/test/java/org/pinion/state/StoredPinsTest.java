@@ -36,6 +36,7 @@ import org.pinion.spi.datastore.Datastore.Durability;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.state.internal.PinChanges;
 
 class StoredPinsTest {
     private final MemoryStore store = new MemoryStore();
@@ -54,6 +55,26 @@ class StoredPinsTest {
         assertThat(pins.get(pin.cid())).contains(pin);
         assertThat(pins.contains(pin.cid())).isTrue();
         assertThat(pins.size()).isOne();
+    }
+
+    @Test
+    void aReaderOfTheLogCanStepOverDerivedPins() {
+        PinChanges.Position start = pins.end();
+        for (int number = 1; number <= 7; number++) {
+            WriteBatch batch = new WriteBatch();
+            pins.put(batch, pin(number, "", null));
+            if (number % 3 != 0) {
+                pins.markStagedAsDerived();
+            }
+            write(batch);
+        }
+
+        PinChanges.Page first = pins.afterWithoutDerived(start, 1).orElseThrow();
+        PinChanges.Page rest = pins.afterWithoutDerived(first.next(), 10).orElseThrow();
+
+        assertThat(first.cids()).containsExactly(pin(3, "", null).cid());
+        assertThat(rest).isEqualTo(new PinChanges.Page(List.of(pin(6, "", null).cid()), pins.end()));
+        assertThat(pins.after(start, 10).orElseThrow().cids()).hasSize(7);
     }
 
     @Test

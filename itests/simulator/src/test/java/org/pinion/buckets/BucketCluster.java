@@ -50,6 +50,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
+import org.pinion.spi.records.RecordQuorum;
 
 /** Simulated peers with buckets. An object's content is a number. */
 final class BucketCluster implements AutoCloseable {
@@ -80,6 +81,11 @@ final class BucketCluster implements AutoCloseable {
     void restart(int peer) {
         cluster.peer(peer).start();
         startBundle(cluster.peer(peer));
+    }
+
+    /** Under Raft too, the running peers write each pin after its commit, as they do for content that has a pin already or is in the trash. */
+    void letPinsFollow() {
+        cluster.peers.forEach(peer -> peer.override(RecordQuorum.class, "commitsPins", none -> false));
     }
 
     Buckets buckets(int peer) {

@@ -114,6 +114,7 @@ class BucketImportTest {
     void aKeyReturnsAlthoughItsContentIsStillOnItsWayIntoTheTrash(SimulatedCluster.Mode mode, boolean byImport)
             throws IOException {
         start(mode);
+        buckets.letPinsFollow();
         buckets.upload(0, "a", 1);
         String records = SimulatedImport.export(buckets.cluster.peer(0));
         buckets.open(0).remove(List.of("a"));

@@ -49,7 +49,7 @@ import org.pinion.spi.access.Role;
 import org.pinion.spi.access.internal.CredentialTerms;
 import org.pinion.spi.records.ClusterRecords;
 
-/** A write whose holders prove their copies by receipts, and whose pin follows its commit. */
+/** A write whose holders prove their copies by receipts, and whose pin follows its commit unless {@link ObjectPinsTest} applies. */
 class BucketWritesTest {
     /** Two round trips in the simulator, with the longest latencies. Every timer of a write is longer. */
     private static final Duration AT_ONCE = Duration.ofMillis(200);
@@ -64,6 +64,11 @@ class BucketWritesTest {
     private void start(Mode mode, int peers) {
         cluster = new SimulatedCluster(mode, 1);
         buckets = new BucketCluster(cluster, peers);
+    }
+
+    private void startWithPinsThatFollow(Mode mode, int peers) {
+        start(mode, peers);
+        buckets.letPinsFollow();
     }
 
     private Duration timeOf(Runnable request) {
@@ -83,7 +88,7 @@ class BucketWritesTest {
     @ParameterizedTest
     @EnumSource(Mode.class)
     void anUploadIsOneCommitAndItsPinFollows(Mode mode) {
-        start(mode, 3);
+        startWithPinsThatFollow(mode, 3);
         buckets.upload(0, "first row of the tables", 2);
         cluster.settle();
         AtomicInteger commits = new AtomicInteger();
@@ -163,7 +168,7 @@ class BucketWritesTest {
     @ParameterizedTest
     @EnumSource(Mode.class)
     void aHolderWithoutReceiptsCountsOnlyThroughThePin(Mode mode) {
-        start(mode, 3);
+        startWithPinsThatFollow(mode, 3);
         cluster.peer(2).node.issuesReceipts = false;
         buckets.restart(2);
         cluster.settle();
@@ -202,7 +207,7 @@ class BucketWritesTest {
     @ParameterizedTest
     @EnumSource(Mode.class)
     void anObjectIsReadCopiedAndDeletedBeforeItsPinExists(Mode mode) {
-        start(mode, 3);
+        startWithPinsThatFollow(mode, 3);
         buckets.upload(0, "a", 1);
         buckets.restart(0);
         collectGarbage();
@@ -222,7 +227,7 @@ class BucketWritesTest {
     @EnumSource(Mode.class)
     @Tag("slow")
     void anObjectThatIsDeletedBeforeItsPinExistsReachesTheTrash(Mode mode) {
-        start(mode, 3);
+        startWithPinsThatFollow(mode, 3);
         OpenBucket opened = buckets.open(0);
         buckets.upload(0, "a", 1);
         opened.remove(List.of("a"));
@@ -240,7 +245,7 @@ class BucketWritesTest {
     @ParameterizedTest
     @EnumSource(Mode.class)
     void theReviewPinsOnTheHoldersOfTheReceiptsAfterACrashOfTheWriter(Mode mode) {
-        start(mode, 4);
+        startWithPinsThatFollow(mode, 4);
         buckets.open(0).setCopies(2, 2);
         buckets.upload(0, "a", 1);
         List<Integer> holders = cluster.content.holders(FIRST);
@@ -260,7 +265,7 @@ class BucketWritesTest {
     @CsvSource({"CRDT,true,1", "RAFT,true,1", "CRDT,true,70", "CRDT,false,1", "RAFT,false,1"})
     @Tag("slow")
     void anObjectThatIsDeletedBeforeItsLostPinIsWrittenReachesTheTrash(Mode mode, boolean crashes, int minutes) {
-        start(mode, 3);
+        startWithPinsThatFollow(mode, 3);
         cluster.peer(0).operator().lines("SetPolicy", "key=maintenance.trash.retention", "value=24h");
         cluster.settle();
         cluster.peer(0).beforePinWrite.add(() -> {
@@ -286,7 +291,7 @@ class BucketWritesTest {
     @ParameterizedTest
     @EnumSource(Mode.class)
     void theReceiptsOutlastAFailedWriteOfThePin(Mode mode) {
-        start(mode, 3);
+        startWithPinsThatFollow(mode, 3);
         cluster.peer(0).beforePinWrite.add(() -> {
             throw new ClusterException(ErrorCode.STORAGE, "disk full");
         });

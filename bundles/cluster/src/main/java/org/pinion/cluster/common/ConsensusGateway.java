@@ -62,6 +62,11 @@ public final class ConsensusGateway {
         refusal = reason;
     }
 
+    /** False while {@link #refuseWhile} has a reason. Never blocks. */
+    public boolean acceptsWrites() {
+        return refusal.get().isEmpty();
+    }
+
     /** Reads what a write depends on. */
     public PinVersions read(Cid cid) {
         return consensus.get() instanceof ConditionalConsensus conditional

@@ -169,7 +169,7 @@ final class OwnerReconciler {
                     ownership, "it expired at " + derived.options().expireAt(), permit);
         }
         if (ownership.isEmpty()) {
-            return remover.release(ownership, "all its owners have ended: " + ownership.listed(), permit);
+            return remover.release(ownership, PinRemover.withoutOwners(ownership.listed()), permit);
         }
         if (PinDerivation.isSettled(ownership, stored)) {
             return CompletableFuture.completedFuture(true);

@@ -30,8 +30,10 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.internal.DerivedPinListener;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -42,7 +44,7 @@ import org.pinion.toolkit.job.internal.KeyQueue;
  * Makes pins and owners converge in the background, after concurrent changes, crashes, and writes of peers that know nothing of owners.
  * Reviews stay queued while this peer is not eligible, because no other may know of them. The listener's methods never block.
  */
-final class OwnerReviewJob implements PinsetListener {
+final class OwnerReviewJob implements PinsetListener, DerivedPinListener {
     /** Reviews that become due within this time share a step, so that a flow of pins does not cost a timer each. */
     private static final Duration BATCH = Duration.ofMillis(250);
 
@@ -106,6 +108,11 @@ final class OwnerReviewJob implements PinsetListener {
         if (!pins.isChanging(pin.cid()) && mayBeShared(pin)) {
             changed(pin.cid());
         }
+    }
+
+    @Override
+    public void derived(DerivedPin change) {
+        // It agrees with the owner that it has come with.
     }
 
     @Override

@@ -32,10 +32,12 @@ import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
+import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.internal.OperatorPins;
 import org.pinion.toolkit.internal.OwnerLookup;
 
@@ -48,6 +50,7 @@ final class OwnerService implements PinOwners, OwnerLookup, OperatorPins {
     private final OwnerReconciler reconciler;
     private final OwnerReviewJob reviews;
     private final ExpiryJobs expiry;
+    private final DerivedPins derived;
 
     OwnerService(
             LocalPeer peer,
@@ -55,7 +58,9 @@ final class OwnerService implements PinOwners, OwnerLookup, OperatorPins {
             ShardedPins shards,
             OwnerReconciler reconciler,
             OwnerReviewJob reviews,
-            ExpiryJobs expiry) {
+            ExpiryJobs expiry,
+            DerivedPins derived) {
+        this.derived = derived;
         executors = peer.executors();
         config = peer.part(ClusterConfig.class);
         this.pins = pins;
@@ -215,6 +220,11 @@ final class OwnerService implements PinOwners, OwnerLookup, OperatorPins {
     @Override
     public CompletionStage<Void> reconcile(Cid cid, InlinePermit permit) {
         return reconciler.adjust(cid, permit).thenAccept(done -> {});
+    }
+
+    @Override
+    public Optional<DerivedPin> removalWith(Cid cid, OwnerId owner) {
+        return derived.removalWith(cid, owner);
     }
 
     @Override

@@ -13,6 +13,7 @@
  */
 package org.pinion.cluster.pinning;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +110,11 @@ public final class PinRemover {
             report(audit.now(), removed.cid(), reason);
             return removed;
         });
+    }
+
+    /** The reason for the removal of a pin that these owners had. */
+    static String withoutOwners(List<OwnerId> ended) {
+        return "all its owners have ended: " + ended;
     }
 
     static void report(@Nullable AuditLog log, Cid cid, String reason) {

@@ -264,6 +264,11 @@ public final class PinWriter {
                 : asked.thenCompose(states -> onWorker(() -> write.apply(states)));
     }
 
+    /** A new pin with its holders, as {@link #put} would write it. */
+    Pin placeNew(Ownership ownership, Pin derived) {
+        return validateAndPlace(ownership, derived, Placing.ALLOCATE).pin();
+    }
+
     private CompletionStage<Pin> write(
             Ownership ownership, PinAllocator.Allocated placed, PinWrite.Intent intent, InlinePermit permit) {
         return mover.write(

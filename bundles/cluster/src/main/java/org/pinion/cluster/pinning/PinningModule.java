@@ -49,6 +49,7 @@ public final class PinningModule {
     private final ExpiryJobs expiry;
     private final PinRecoveryJob recovery;
     private final WriteService writes;
+    private final DerivedPins derived;
     private final Parts parts;
 
     public PinningModule(
@@ -59,9 +60,10 @@ public final class PinningModule {
         pinset = new PinsetService(peer, pins, remover, shards, placement.allocator());
         reconciler = new OwnerReconciler(peer, gateway, pins, remover);
         expiry = new ExpiryJobs(peer, pins.sources(), reconciler);
-        writes = new WriteService(peer, this::pinCommitted);
+        derived = new DerivedPins(peer, gateway, pins, reconciler);
+        writes = new WriteService(peer, derived, this::pinCommitted);
         reviews = new OwnerReviewJob(peer, pins, reconciler, expiry, writes);
-        owners = new OwnerService(peer, pins, shards, reconciler, reviews, expiry);
+        owners = new OwnerService(peer, pins, shards, reconciler, reviews, expiry, derived);
         recovery = new PinRecoveryJob(peer);
 
         parts = peer.parts();
@@ -91,6 +93,7 @@ public final class PinningModule {
         services.add(Pinset.class, pinset);
         services.add(PinMerger.class, pinset);
         services.add(PinsetListener.class, reviews);
+        services.add(PinsetListener.class, derived);
         services.add(PinOwners.class, owners);
         parts.provide(OwnerLookup.class, owners);
         parts.provide(OperatorPins.class, owners);

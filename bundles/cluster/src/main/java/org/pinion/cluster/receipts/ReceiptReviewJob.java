@@ -114,11 +114,15 @@ final class ReceiptReviewJob implements ProblemSource {
     void settle(PeerId writer, Map<Receipt, State> states) {
         NodeReceipts current = node.now();
         if (current != null) {
+            Set<Receipt> gone = Set.of();
             try {
                 states.keySet().forEach(receipt -> writers.put(receipt, writer));
-                current.settle(states);
+                gone = current.settle(states);
+                gone.forEach(writers::remove);
             } finally {
-                job.wake();
+                if (gone.size() < states.size()) {
+                    job.wake();
+                }
             }
         }
     }

@@ -30,6 +30,7 @@ import org.pinion.spi.content.ContentCommitter.Content;
 import org.pinion.spi.content.ContentCommitter.NewOwner;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.stored.OwnTerms;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.internal.ContentWrites;
@@ -44,9 +45,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>{@link #store}: the holders fsync the blocks, and their receipts prove the copies.
- *   <li>{@link #commit}: with enough receipts the owner is committed at a majority, and the client gets its response. Without them the pin comes
- *       first, and the commit waits until it is stored.
- *   <li>{@link #finish}, in the background: the pin is written, and the holders may release their receipts.
+ *   <li>{@link #commit}: with enough receipts the owner is committed at a majority, and the client gets its response. Under Raft that commit
+ *       has the pin of new content, which ends the write. Without the receipts the pin comes first, and the commit waits until it is stored.
+ *   <li>{@link #finish}, in the background: any other pin is written, and the holders may release their receipts.
  * </ol>
  *
  * An add whose caller writes the pin itself goes from the first step to the last by {@link #end}. One thread at a time; methods block.
@@ -173,8 +174,14 @@ final class ContentWrite implements ContentWrites.Write {
     }
 
     private void commitFirst(NewOwner owner, PinOwner described) {
+        Optional<DerivedPin> pin = services.firstPins().firstPin(described, withHolders(described), receipts.id());
         try {
-            owner.commit();
+            if (pin.isEmpty()) {
+                owner.commit();
+            } else if (owner.commit(pin.get())) {
+                services.pending().settleLater(this);
+                return;
+            }
         } catch (ClusterException e) {
             // After any other failure the commit may still take effect, so the holders must keep the content until
             // their own review.
@@ -275,7 +282,15 @@ final class ContentWrite implements ContentWrites.Write {
     }
 
     private CompletionStage<Boolean> pin(PinOwner owner) {
-        Pin content = Pin.of(root, owner.terms()).withAllocations(allocations());
-        return services.pins().pinCommitted(owner, content, provenCopies());
+        return services.pins().pinCommitted(owner, withHolders(owner), provenCopies());
+    }
+
+    private Pin withHolders(PinOwner owner) {
+        return Pin.of(root, owner.terms()).withAllocations(allocations());
+    }
+
+    /** For a write whose commit had the pin: tells the holders whose trackers have not ended their receipts, such as one that is not allocated. */
+    void settle() {
+        receipts.settle(true);
     }
 }

@@ -42,6 +42,9 @@ final class PendingWrites {
     /** A commit that comes later asks the holders for new receipts. */
     static final Duration COMMIT_WAIT = Duration.ofSeconds(5);
 
+    /** After this time the pins of the holders have normally replaced their receipts. */
+    private static final Duration TRACKING = Duration.ofSeconds(1);
+
     static final int MAX_WRITES = 4096;
 
     private static final int WRITES_PER_STEP = 512;
@@ -50,11 +53,14 @@ final class PendingWrites {
     private final Job job;
 
     /** By age. A commit usually follows its add at once, so there are few. */
-    private final Deque<Uncommitted> uncommitted = new ArrayDeque<>();
+    private final Deque<Waiting> uncommitted = new ArrayDeque<>();
 
     private final Deque<ContentWrite> unfinished = new ArrayDeque<>();
 
-    private record Uncommitted(ContentWrite write, long sinceNanos) {}
+    /** By age, the writes whose commits had their pins. */
+    private final Deque<Waiting> unsettled = new ArrayDeque<>();
+
+    private record Waiting(ContentWrite write, long sinceNanos) {}
 
     PendingWrites(LocalPeer peer) {
         executors = peer.executors();
@@ -63,22 +69,39 @@ final class PendingWrites {
 
     /** Keeps a write for {@link #take}, or ends it if too many are waiting. */
     void awaitCommit(ContentWrite write) {
-        boolean isKept;
-        synchronized (this) {
-            isKept = uncommitted.size() < MAX_WRITES && uncommitted.add(new Uncommitted(write, executors.nanoTime()));
-        }
-        if (isKept) {
-            job.wake();
-        } else {
+        if (!keep(uncommitted, write, COMMIT_WAIT)) {
             var unused = write.finish();
         }
     }
 
+    /** Has {@link ContentWrite#settle} called in a moment, or at once if too many are waiting. */
+    void settleLater(ContentWrite write) {
+        if (!keep(unsettled, write, TRACKING)) {
+            write.settle();
+        }
+    }
+
+    /** The job's own step plans the next one while a queue is not empty. */
+    private boolean keep(Deque<Waiting> queue, ContentWrite write, Duration time) {
+        boolean isFirst;
+        synchronized (this) {
+            if (queue.size() >= MAX_WRITES) {
+                return false;
+            }
+            isFirst = queue.isEmpty();
+            queue.add(new Waiting(write, executors.nanoTime()));
+        }
+        if (isFirst) {
+            job.wakeAfter(time);
+        }
+        return true;
+    }
+
     /** Removes the newest suitable write of a root. It may be that of another request, since the receipts of one add are as good as another's. */
     synchronized Optional<ContentWrite> take(Cid root, Predicate<ContentWrite> isSuitable) {
-        for (Iterator<Uncommitted> waiting = uncommitted.descendingIterator(); waiting.hasNext(); ) {
-            Uncommitted next = waiting.next();
-            if (next.write.root().equals(root) && !isOverdue(next) && isSuitable.test(next.write)) {
+        for (Iterator<Waiting> waiting = uncommitted.descendingIterator(); waiting.hasNext(); ) {
+            Waiting next = waiting.next();
+            if (next.write.root().equals(root) && !hasWaited(next, COMMIT_WAIT) && isSuitable.test(next.write)) {
                 waiting.remove();
                 return Optional.of(next.write);
             }
@@ -86,8 +109,8 @@ final class PendingWrites {
         return Optional.empty();
     }
 
-    private boolean isOverdue(Uncommitted waiting) {
-        return executors.nanoTime() - waiting.sinceNanos >= COMMIT_WAIT.toNanos();
+    private boolean hasWaited(Waiting waiting, Duration time) {
+        return executors.nanoTime() - waiting.sinceNanos >= time.toNanos();
     }
 
     /** Returns false if too many writes are unfinished. */
@@ -103,6 +126,7 @@ final class PendingWrites {
     }
 
     private Next finishSome(JobRun run) {
+        tracked().forEach(ContentWrite::settle);
         CompletableFuture<?>[] finished =
                 due().stream().map(ContentWrite::finish).toArray(CompletableFuture<?>[]::new);
         // A pin that asks a silent holder takes seconds, and must not delay the next batch.
@@ -110,12 +134,20 @@ final class PendingWrites {
         return next();
     }
 
+    private synchronized List<ContentWrite> tracked() {
+        List<ContentWrite> tracked = new ArrayList<>();
+        while (!unsettled.isEmpty() && hasWaited(unsettled.element(), TRACKING)) {
+            tracked.add(unsettled.remove().write);
+        }
+        return tracked;
+    }
+
     private synchronized List<ContentWrite> due() {
         List<ContentWrite> due = new ArrayList<>();
         while (due.size() < WRITES_PER_STEP && !unfinished.isEmpty()) {
             due.add(unfinished.remove());
         }
-        while (!uncommitted.isEmpty() && isOverdue(uncommitted.element())) {
+        while (!uncommitted.isEmpty() && hasWaited(uncommitted.element(), COMMIT_WAIT)) {
             due.add(uncommitted.remove().write);
         }
         return due;
@@ -125,6 +157,9 @@ final class PendingWrites {
         if (unfinished.size() >= WRITES_PER_STEP) {
             return Next.NOW;
         }
-        return !unfinished.isEmpty() ? Next.after(BATCH) : uncommitted.isEmpty() ? Next.IDLE : Next.after(COMMIT_WAIT);
+        if (!unfinished.isEmpty() || !unsettled.isEmpty()) {
+            return Next.after(unfinished.isEmpty() ? TRACKING : BATCH);
+        }
+        return uncommitted.isEmpty() ? Next.IDLE : Next.after(COMMIT_WAIT);
     }
 }

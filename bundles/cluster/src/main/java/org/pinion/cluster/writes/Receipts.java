@@ -61,6 +61,10 @@ final class Receipts {
         receipt = new CopyStore.Receipt(services.executors().random().nextLong(), root);
     }
 
+    long id() {
+        return receipt.id();
+    }
+
     /** Blocks until the minimum has issued receipts, and returns false if it does not. */
     boolean collect(List<Block> blocks) {
         int wanted = placement.targets().size();

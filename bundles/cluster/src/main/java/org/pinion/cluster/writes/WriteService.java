@@ -32,13 +32,14 @@ public final class WriteService implements ContentWrites, ContentCommitter {
     private final WriteServices services;
 
     /** It works until the peer's parts are closed. */
-    public WriteService(LocalPeer peer, CommittedPins pins) {
+    public WriteService(LocalPeer peer, FirstPins firstPins, CommittedPins pins) {
         services = new WriteServices(
                 peer.executors(),
                 peer.part(CopyStore.class),
                 peer.part(Members.class),
                 peer.part(PinOwners.class),
                 peer.part(PinStorage.class),
+                firstPins,
                 pins,
                 new PendingWrites(peer));
         EndedWrites ended = new EndedWrites(peer, services);

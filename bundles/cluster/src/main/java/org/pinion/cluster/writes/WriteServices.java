@@ -28,6 +28,7 @@ record WriteServices(
         Part<Members> members,
         Part<PinOwners> owners,
         Part<PinStorage> storage,
+        FirstPins firstPins,
         CommittedPins pins,
         PendingWrites pending) {
     boolean issuesReceipts(PeerId peer) {

@@ -17,12 +17,13 @@ import java.util.List;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.owner.PinOwner;
+import org.pinion.spi.records.DerivedPin;
 
 /**
  * Completes the write of content that was added {@linkplain ContentUpload.Builder#withoutPin without a pin}, for an API with its own kind of
  * owner. Any thread that may block.
  *
- * <p>If enough holders have proven their copies, the owner is committed at once, and the pin follows in the background. Otherwise the owner is
+ * <p>If enough holders have proven their copies, the owner is committed at once. Its pin is in that commit, or follows in the background. Otherwise the owner is
  * recorded and the content is pinned and stored before the commit.
  *
  * @spec bundles/cluster/pin-owners.md "A write"
@@ -69,5 +70,15 @@ public interface ContentCommitter {
          * @throws org.pinion.spi.ClusterException with an HTTP status below 500 only if the commit can no longer take effect
          */
         void commit();
+
+        /**
+         * As {@link #commit}, but it may add the new pin of the content to the commit.
+         *
+         * @return whether the pin has been written
+         */
+        default boolean commit(DerivedPin pin) {
+            commit();
+            return false;
+        }
     }
 }

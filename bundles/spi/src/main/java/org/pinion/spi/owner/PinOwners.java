@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.exec.InlinePermit;
+import org.pinion.spi.records.DerivedPin;
 
 /** What an {@link OwnerSource} calls to get and release pins. Threads and errors are those of {@link org.pinion.spi.cluster.Pinset}. */
 public interface PinOwners {
@@ -34,6 +35,14 @@ public interface PinOwners {
 
     /** As {@link #reconcile(Cid)}, but may write inline. */
     CompletionStage<Void> reconcile(Cid cid, InlinePermit permit);
+
+    /**
+     * The removal of a pin that lists no other owner, for the commit that ends this one. That commit has to require that the owner's kind has no
+     * other record of the CID. Blocks on the disk.
+     *
+     * @return empty if the pin is left to its review
+     */
+    Optional<DerivedPin> removalWith(Cid cid, OwnerId owner);
 
     /** Has a pin reviewed in a moment, because a record has changed. Never blocks; false if too many pins are waiting already. */
     boolean changed(Cid cid);

@@ -15,9 +15,12 @@ package org.pinion.spi.records;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.flow.Cursor;
 
 /**
  * Writes and deletions of records, in any tables, that take effect together or not at all. Immutable.
@@ -25,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  * @param writes 1 to {@link #MAX_WRITES} changes of distinct records, of at most {@link #MAX_BYTES} together
  * @param durability where the commit has to be stored before it is acknowledged
  * @param conditions all of them must hold at the commit; only where {@link RecordQuorum#checksConditions} is true
+ * @param pins change the pin set in the same step, each for another CID. The commit is rejected unless {@link RecordQuorum#commitsPins} is true
  */
-public record RecordCommit(List<Write> writes, Durability durability, List<Condition> conditions) {
+public record RecordCommit(
+        List<Write> writes, Durability durability, List<Condition> conditions, List<DerivedPin> pins) {
     /** The most writes or conditions of one commit. */
     public static final int MAX_WRITES = 1000;
 
@@ -41,12 +46,17 @@ public record RecordCommit(List<Write> writes, Durability durability, List<Condi
     public RecordCommit {
         writes = List.copyOf(writes);
         conditions = List.copyOf(conditions);
+        pins = List.copyOf(pins);
         int longest = Math.max(writes.size(), conditions.size());
         long bytes = writes.stream().mapToLong(Write::bytes).sum();
         if (writes.isEmpty() || longest > MAX_WRITES || bytes > MAX_BYTES) {
             throw new IllegalArgumentException("a commit has " + writes.size() + " writes of " + bytes + " bytes and "
                     + conditions.size() + " conditions; it needs a write, and may have "
                     + MAX_WRITES + " of each and " + MAX_BYTES + " bytes; split it");
+        }
+        if (pins.size() > writes.size() || (pins.isEmpty() && writes.stream().anyMatch(Write::isQuiet))) {
+            throw new IllegalArgumentException("a commit has " + pins.size() + " pins and " + writes.size()
+                    + " writes; each pin needs the write of its owner, and a quiet write needs a pin");
         }
         Set<String> seen = new HashSet<>();
         for (Write write : writes) {
@@ -55,6 +65,11 @@ public record RecordCommit(List<Write> writes, Durability durability, List<Condi
                 throw new IllegalArgumentException("a commit changes " + name + " twice; keep only the last change");
             }
         }
+    }
+
+    /** A commit without pins. */
+    public RecordCommit(List<Write> writes, Durability durability, List<Condition> conditions) {
+        this(writes, durability, conditions, List.of());
     }
 
     /** A commit without conditions. */
@@ -94,15 +109,22 @@ public record RecordCommit(List<Write> writes, Durability durability, List<Condi
      * @param table the record's table
      * @param key the record's key
      * @param value the new value, which must not be changed afterwards; null for a deletion
+     * @param isQuiet whether it leaves nothing to do at any peer. It then reaches neither a {@link RecordListener} nor the {@link RecordChanges}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Write(String table, String key, byte @Nullable [] value) {
+    public record Write(String table, String key, byte @Nullable [] value, boolean isQuiet) {
         /** Throws {@link IllegalArgumentException} if the table, key or value is beyond its limit in {@link ClusterRecords}. */
-        public Write(String table, String key, byte @Nullable [] value) {
+        public Write(String table, String key, byte @Nullable [] value, boolean isQuiet) {
             ClusterRecord.check(table, key, value == null ? 0 : value.length);
             this.table = table;
             this.key = key;
             this.value = value;
+            this.isQuiet = isQuiet;
+        }
+
+        /** A change that is reported. */
+        public Write(String table, String key, byte @Nullable [] value) {
+            this(table, key, value, false);
         }
 
         /** What it counts towards {@link RecordCommit#MAX_BYTES}. */
@@ -117,13 +139,36 @@ public record RecordCommit(List<Write> writes, Durability durability, List<Condi
      * @param table the table
      * @param prefix at most {@link ClusterRecords#MAX_KEY_BYTES}; empty for the whole table
      * @param firstKey the expected key; empty to require that there is none
+     * @param onlyValue unless it is empty, that key has to be the only one, and its value has to have this {@link #digest}
      */
-    public record Condition(String table, String prefix, String firstKey) {
+    public record Condition(String table, String prefix, String firstKey, String onlyValue) {
         /** Throws {@link IllegalArgumentException} if the table or a key is beyond its limit in {@link ClusterRecords}. */
         public Condition {
             for (String key : List.of(prefix, firstKey)) {
                 ClusterRecord.check(table, key.isEmpty() ? "-" : key, 0);
             }
+        }
+
+        /** A condition on the first key alone. */
+        public Condition(String table, String prefix, String firstKey) {
+            this(table, prefix, firstKey, "");
+        }
+
+        /** What stands for a value in a condition. */
+        public static String digest(byte[] value) {
+            return HexFormat.of().formatHex(Multihash.sha256(value).digest());
+        }
+
+        /** Whether the records under the prefix meet it. It closes the cursor. */
+        public boolean isMetBy(Cursor<ClusterRecord> records) {
+            List<ClusterRecord> first = records.take(onlyValue.isEmpty() ? 1 : 2);
+            if (first.isEmpty()) {
+                return firstKey.isEmpty();
+            }
+            return first.get(0).key().equals(firstKey)
+                    && (onlyValue.isEmpty()
+                            || (first.size() == 1
+                                    && digest(first.get(0).value()).equals(onlyValue)));
         }
     }
 }

@@ -34,4 +34,9 @@ public interface RecordQuorum {
 
     /** Whether a commit may have {@linkplain RecordCommit#conditions conditions}: under Raft, and under CRDT with one member. */
     boolean checksConditions();
+
+    /** Whether a commit may have {@linkplain RecordCommit#pins pins}, as it may under Raft. */
+    default boolean commitsPins() {
+        return false;
+    }
 }

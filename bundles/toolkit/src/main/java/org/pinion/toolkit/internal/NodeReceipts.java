@@ -16,6 +16,7 @@ package org.pinion.toolkit.internal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.multiformats.Cid;
@@ -66,12 +67,15 @@ public interface NodeReceipts {
     /** Whether a receipt keeps all blocks of a pin, none is known to be damaged, and no limit of the node refuses the pin. */
     boolean keeps(Pin pin);
 
-    /** Records later states of receipts, and ignores unknown ones. A power loss may undo it. */
-    void settle(Map<Receipt, State> states);
+    /** Records later states of receipts, and returns the receipts that it does not have. A power loss may undo it. */
+    Set<Receipt> settle(Map<Receipt, State> states);
 
     /** All receipts, the oldest first. */
     Map<Receipt, State> list();
 
     /** Ends receipts, and ignores unknown ones. A power loss may undo it. */
     void release(Collection<Receipt> receipts);
+
+    /** As {@link #release}, for receipts whose writes are committed, and whose roots the node has pinned since. */
+    void releasePinned(Collection<Receipt> receipts);
 }

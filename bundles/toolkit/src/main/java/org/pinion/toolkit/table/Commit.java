@@ -15,13 +15,19 @@ package org.pinion.toolkit.table;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
@@ -34,6 +40,9 @@ public final class Commit {
     private final Map<TableRows<?>, List<String>> changedKeys = new LinkedHashMap<>();
     private final Map<TableRows<?>, Runnable> declarations = new HashMap<>();
     private final List<RecordCommit.Condition> conditions = new ArrayList<>();
+    private final List<DerivedPin> pins = new ArrayList<>();
+    private final List<RecordCommit.Condition> conditionsOfPins = new ArrayList<>();
+    private final Set<List<String>> quietWithPins = new HashSet<>();
 
     Commit(Part<RecordCommits> service) {
         this.service = service;
@@ -69,6 +78,39 @@ public final class Commit {
         return this;
     }
 
+    /**
+     * Adds a pin that follows from one row, such as that of its only owner, on the condition that this row stays as it is and alone under its prefix.
+     *
+     * @param isBasis gets the key and the row, and decides whether the pin follows from them
+     * @return false if the prefix has no such row, or further ones. Nothing is added then
+     */
+    public <R> boolean addPin(DerivedPin pin, TableReader<R> rows, String prefix, BiPredicate<String, R> isBasis) {
+        Optional<RecordCommit.Condition> condition = rows.onlyRow(prefix, isBasis);
+        condition.ifPresent(unchanged -> {
+            pins.add(pin);
+            conditionsOfPins.add(unchanged);
+        });
+        return condition.isPresent();
+    }
+
+    /** Makes the change of a row {@linkplain RecordCommit.Write#isQuiet quiet}, for as long as the commit has its pins. */
+    public Commit quiet(TableRows<?> rows, String key) {
+        quietWithPins.add(List.of(rows.table.name, key));
+        return this;
+    }
+
+    /** Whether {@link #addPin} has added one. */
+    public boolean hasPins() {
+        return !pins.isEmpty();
+    }
+
+    /** Leaves the pins to their review, with all that they have added to this commit. */
+    public void dropPins() {
+        pins.clear();
+        conditionsOfPins.clear();
+        quietWithPins.clear();
+    }
+
     /** The number of its writes, for a caller that has to stay within {@link RecordCommit#MAX_WRITES}. */
     public int size() {
         return writes.size();
@@ -94,7 +136,14 @@ public final class Commit {
 
     /** As {@link #commit} without blocking. The views follow shortly after the stage, whose completions must not block. */
     public CompletionStage<Outcome> commitAsync(Durability durability) {
-        RecordCommit commit = new RecordCommit(List.copyOf(writes.values()), durability, conditions);
+        RecordCommit commit = new RecordCommit(
+                writes.entrySet().stream()
+                        .map(write ->
+                                quietWithPins.contains(write.getKey()) ? asQuiet(write.getValue()) : write.getValue())
+                        .toList(),
+                durability,
+                Stream.concat(conditions.stream(), conditionsOfPins.stream()).toList(),
+                pins);
         List<Runnable> recorders = List.copyOf(declarations.values());
         return service.call(commits -> commits.commit(commit)).thenApply(outcome -> {
             if (outcome != Outcome.REJECTED) {
@@ -102,5 +151,9 @@ public final class Commit {
             }
             return outcome;
         });
+    }
+
+    private static RecordCommit.Write asQuiet(RecordCommit.Write write) {
+        return new RecordCommit.Write(write.table(), write.key(), write.value(), true);
     }
 }

@@ -13,14 +13,17 @@
  */
 package org.pinion.toolkit.table;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.pinion.common.Cursors;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.PluginApi;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordReader;
 
 /**
@@ -78,6 +81,19 @@ public class TableReader<R> {
     /** As {@link #entries(String)}, beginning with a key or the first one behind it. */
     public Cursor<Map.Entry<String, R>> entries(String prefix, String fromKey) {
         return decoded(records.get().scan(table.name, prefix, fromKey));
+    }
+
+    /** The condition that the only row under a prefix stays as it is; empty unless there is exactly one, and it passes a test. */
+    Optional<RecordCommit.Condition> onlyRow(String prefix, BiPredicate<String, R> test) {
+        List<ClusterRecord> rows = records.get().scan(table.name, prefix, "").take(2);
+        return rows.stream()
+                .filter(row -> rows.size() == 1
+                        && decode(row.key(), row.value())
+                                .filter(decoded -> test.test(row.key(), decoded))
+                                .isPresent())
+                .findFirst()
+                .map(row -> new RecordCommit.Condition(
+                        table.name, prefix, row.key(), RecordCommit.Condition.digest(row.value())));
     }
 
     private Cursor<Map.Entry<String, R>> decoded(Cursor<ClusterRecord> all) {

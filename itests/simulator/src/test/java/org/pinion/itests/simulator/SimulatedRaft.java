@@ -15,7 +15,6 @@ package org.pinion.itests.simulator;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,13 +22,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
-import org.pinion.consensus.common.RecordChange;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.ConditionalCommit;
 import org.pinion.consensus.raft.log.EntryChanges;
 import org.pinion.consensus.raft.log.LogCommand;
 import org.pinion.consensus.raft.log.PinCommand;
-import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RecordName;
 import org.pinion.consensus.raft.membership.RaftTrust;
 import org.pinion.consensus.raft.reads.RecordReads;
@@ -95,38 +92,42 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
         return commitIf(
                 ConditionalCommand.check(List.of(request), leader.storage, changing)
                         .get(0),
-                request.change(),
+                LogCommand.encode(List.of(request.change())),
                 true);
     }
 
     @Override
     CompletionStage<Outcome> log(RecordCommit commit) {
-        ConditionalCommit request = new ConditionalCommit(commit.conditions(), RecordChange.of(commit));
-        replica.records.checkSpace(request.records());
+        ConditionalCommit request = ConditionalCommit.of(commit, codec);
+        replica.records.checkSpace(request.changes().records());
         requireQuorum();
         boolean local = commit.durability() == RecordCommit.Durability.LOCAL;
         return commitIf(
-                        request.conditions().isEmpty() || holdsAtLeader(request),
-                        new RecordCommand(request.records(), local, false),
+                        !request.isConditional() || holdsAtLeader(request),
+                        request.changes().encode(),
                         local)
                 .thenApply(accepted -> accepted ? Outcome.STORED_AT_MAJORITY : Outcome.REJECTED);
     }
 
-    private CompletionStage<Boolean> commitIf(boolean holds, LogCommand change, boolean local) {
+    private CompletionStage<Boolean> commitIf(boolean holds, byte[] entry, boolean local) {
         if (!holds) {
             long index = lastIndex();
             return (local ? applied(index, APPLY_TIMEOUT) : readable(index)).thenApply(done -> false);
         }
-        long index = append(LogCommand.encode(List.of(change)));
+        long index = append(entry);
         return (local ? shown(index) : readable(index)).thenApply(done -> true);
     }
 
     /** The member that has applied the most plays the leader. */
     private boolean holdsAtLeader(ConditionalCommit request) {
         SimulatedRaftReplica leader = replica.mostAdvanced();
-        List<RecordName> changing = new ArrayList<>();
-        unappliedAt(leader).forEach(entry -> entry.records().forEach(change -> changing.add(RecordName.of(change))));
-        return request.holds(leader.storage.store(), changing);
+        EntryChanges changing = EntryChanges.merge(unappliedAt(leader));
+        return ConditionalCommit.check(
+                        List.of(request),
+                        leader.storage,
+                        changing.records().stream().map(RecordName::of).toList(),
+                        changing.pins().stream().map(PinCommand::cid).toList())
+                .get(0);
     }
 
     private List<EntryChanges> unappliedAt(SimulatedRaftReplica leader) {
@@ -229,6 +230,11 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
 
     @Override
     public boolean checksConditions() {
+        return true;
+    }
+
+    @Override
+    public boolean commitsPins() {
         return true;
     }
 

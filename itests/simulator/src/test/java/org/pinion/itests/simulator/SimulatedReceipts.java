@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
@@ -136,9 +137,18 @@ public final class SimulatedReceipts implements NodeReceipts {
     }
 
     @Override
-    public void settle(Map<Receipt, State> later) {
+    public Set<Receipt> settle(Map<Receipt, State> later) {
         later.forEach((receipt, state) ->
                 states.computeIfPresent(receipt, (same, known) -> known.compareTo(state) < 0 ? state : known));
+        return later.keySet().stream()
+                .filter(receipt -> !states.containsKey(receipt))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public void releasePinned(Collection<Receipt> receipts) {
+        receipts.forEach(receipt -> states.replace(receipt, State.COMMITTED));
+        release(receipts);
     }
 
     @Override

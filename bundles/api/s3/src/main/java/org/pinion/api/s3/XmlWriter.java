@@ -87,7 +87,13 @@ final class XmlWriter {
                 case '<' -> text.append("&lt;");
                 case '>' -> text.append("&gt;");
                 case '"' -> text.append("&quot;");
-                default -> text.append(c < ' ' ? "&#" + (int) c + ";" : c);
+                default -> {
+                    if (c < ' ') {
+                        text.append("&#").append((int) c).append(';');
+                    } else {
+                        text.append(c);
+                    }
+                }
             }
         }
         return end();

@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.internal.DerivedPinListener;
+import org.pinion.spi.records.DerivedPin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +64,10 @@ public final class ChangeFeed {
         for (PinsetListener listener : listeners.get()) {
             for (PinChange change : changes) {
                 try {
-                    if (change.conflicted()) {
+                    DerivedPin derived = change.derived();
+                    if (derived != null && listener instanceof DerivedPinListener aware) {
+                        aware.derived(derived);
+                    } else if (change.conflicted()) {
                         listener.conflicted(change.pin().cid());
                     } else if (change.pinned()) {
                         listener.pinned(change.pin());

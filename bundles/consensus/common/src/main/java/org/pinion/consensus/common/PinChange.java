@@ -13,7 +13,9 @@
  */
 package org.pinion.consensus.common;
 
+import org.jspecify.annotations.Nullable;
 import org.pinion.spi.Pin;
+import org.pinion.spi.records.DerivedPin;
 
 /**
  * A change of the pin set.
@@ -21,10 +23,25 @@ import org.pinion.spi.Pin;
  * @param pin how the pin is now, or was before it was removed
  * @param pinned false = removed
  * @param conflicted true if this only reports that the pin has concurrent versions
+ * @param derived the same change if it has come with the records of its owner
  */
-public record PinChange(Pin pin, boolean pinned, boolean conflicted) {
+public record PinChange(
+        Pin pin,
+        boolean pinned,
+        boolean conflicted,
+        @Nullable DerivedPin derived) {
+    /** A change that has come by itself. */
+    public PinChange(Pin pin, boolean pinned, boolean conflicted) {
+        this(pin, pinned, conflicted, null);
+    }
+
     /** A pin was stored or removed. */
     public PinChange(Pin pin, boolean pinned) {
         this(pin, pinned, false);
+    }
+
+    /** This change as a {@link DerivedPin}. */
+    public PinChange asDerived(long receipt) {
+        return new PinChange(pin, pinned, false, new DerivedPin(pin, !pinned, receipt));
     }
 }

@@ -95,14 +95,28 @@ public final class RecordCounters {
 
     /** Stages the journal's entries and the counts for the changes of a batch, and runs {@code write}, which has to write that batch or throw. */
     public void write(Datastore store, WriteBatch batch, List<RecordChange> changes, Runnable write) {
+        write(store, batch, changes, changes, write);
+    }
+
+    /** As the other method, but the journal gets only those of the changes that are {@code reported}. */
+    public void write(
+            Datastore store,
+            WriteBatch batch,
+            List<RecordChange> changes,
+            List<RecordChange> reported,
+            Runnable write) {
         lock.lock();
         try {
             List<Declaration> declared = current(store);
-            long journalEnd = new RecordJournal(store).stage(batch, changes);
+            if (!reported.isEmpty()) {
+                long journalEnd = new RecordJournal(store).stage(batch, reported);
+                if (!declared.isEmpty()) {
+                    batch.put(JOURNAL_END, journalEnd);
+                }
+            }
             if (!declared.isEmpty()) {
                 try {
                     stageChanges(store, batch, declared, changes);
-                    batch.put(JOURNAL_END, journalEnd);
                 } catch (CorruptDataException countedAgainLater) {
                     batch.delete(DECLARED);
                 }

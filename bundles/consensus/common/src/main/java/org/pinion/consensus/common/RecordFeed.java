@@ -43,7 +43,12 @@ public final class RecordFeed {
 
     /** Reports changes that are readable. A listener that throws does not affect the others. */
     public void changed(List<RecordChange> changes) {
-        count.add(changes.size());
+        changed(changes, changes.size());
+    }
+
+    /** As the other method, for the reported ones among {@code total} changes. */
+    public void changed(List<RecordChange> changes, int total) {
+        count.add(total);
         for (RecordListener listener : listeners.get()) {
             for (RecordChange change : changes) {
                 try {

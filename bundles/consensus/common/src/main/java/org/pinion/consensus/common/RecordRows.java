@@ -136,11 +136,7 @@ public final class RecordRows {
 
     /** Whether the stored records meet a condition. */
     public static boolean holds(Datastore store, RecordCommit.Condition condition) {
-        return records(store, condition.table(), condition.prefix()).take(1).stream()
-                .map(ClusterRecord::key)
-                .findFirst()
-                .orElse("")
-                .equals(condition.firstKey());
+        return condition.isMetBy(records(store, condition.table(), condition.prefix()));
     }
 
     /** All tombstones, sorted by name. */
@@ -193,6 +189,24 @@ public final class RecordRows {
             batch.delete(LIVE, change.name());
         } else {
             stageMergeable(batch, change, 0);
+        }
+    }
+
+    /** Whether nothing of the CRDT's log or tombstones is left, so that {@link #stagePlain} suffices until the CRDT runs again. */
+    public static boolean isPlain(Datastore store) {
+        try {
+            return !CHANGE_LOG_MARK.exists(store) && tombstones(store).take(1).isEmpty();
+        } catch (CorruptDataException unknown) {
+            return false;
+        }
+    }
+
+    /** As {@link #stage}, in one row, for records that are {@linkplain #isPlain plain}. */
+    public static void stagePlain(WriteBatch batch, RecordChange change) {
+        if (change.value() == null) {
+            batch.delete(LIVE, change.name());
+        } else {
+            batch.put(LIVE, change.name(), encode(change, 0));
         }
     }
 

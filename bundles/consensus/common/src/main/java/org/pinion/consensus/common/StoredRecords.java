@@ -104,6 +104,10 @@ public abstract class StoredRecords
     private CompletionStage<RecordCommit.Outcome> commitHere(RecordCommit commit) {
         try {
             Optional<String> obstacle = unavailable().or(() -> unsupported(commit));
+            if (!commit.pins().isEmpty() && !commitsPins()) {
+                // A swap of the consensus has come between the writer's question and its commit.
+                return CompletableFuture.completedFuture(RecordCommit.Outcome.REJECTED);
+            }
             return obstacle.isPresent()
                     ? CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, obstacle.get()))
                     : submit(commit);

@@ -466,6 +466,11 @@ public final class RaftConsensus extends StoredRecords
     }
 
     @Override
+    public boolean commitsPins() {
+        return true;
+    }
+
+    @Override
     public Optional<String> unavailable() {
         if (gate.defersWrites()) {
             return Optional.empty();

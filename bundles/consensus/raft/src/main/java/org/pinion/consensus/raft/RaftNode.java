@@ -57,8 +57,7 @@ import org.pinion.consensus.raft.writes.CommitSender;
 import org.pinion.consensus.raft.writes.ConditionalResponse;
 import org.pinion.consensus.raft.writes.ConditionalSender;
 import org.pinion.consensus.raft.writes.GroupCommit;
-import org.pinion.consensus.raft.writes.LeaderPinWrites;
-import org.pinion.consensus.raft.writes.LeaderRecordWrites;
+import org.pinion.consensus.raft.writes.LeaderWrites;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -95,7 +94,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final GroupCommit recordWrites;
     private final GroupCommit conditionalWrites;
     private final ConditionalSender conditionalSender;
-    private final RaftRequestHandler requests;
+    private final LeaderWrites leaderWrites;
     private final CommitQueue conditionalCommits;
     private final CommitSender commits;
     private final RecordReads reads;
@@ -167,20 +166,20 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         forwarder = new LeaderForwarder(notices, engine);
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
-        LeaderPinWrites leaderWrites = new LeaderPinWrites(engine, storage, settings.networkTimeout());
+        leaderWrites = new LeaderWrites(engine, storage, settings.networkTimeout());
         conditionalSender = new ConditionalSender(self, this, leaderWrites, forwarder, lane);
         conditionalWrites = new GroupCommit(lane, conditionalSender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, context.trust(), settings, executors);
         readiness = new RaftReadiness(engine, members, votes, lane, settings);
         Duration timeout = settings.networkTimeout();
-        LeaderRecordWrites leaderRecords = new LeaderRecordWrites(engine, storage.store(), timeout);
+
         reads = new RecordReads(self, engine, machine, transport, notices, storage.store());
-        conditionalCommits = new CommitQueue(
-                lane, group -> checkAtLeader(group, leaderRecords, timeout), executors::nanoTime, timeout);
-        commits = new CommitSender(engine, recordWrites, conditionalCommits, records, reads, timeout);
+        conditionalCommits =
+                new CommitQueue(lane, group -> checkAtLeader(group, timeout), executors::nanoTime, timeout);
+        commits = new CommitSender(engine, recordWrites, conditionalCommits, records, storage.codec(), reads, timeout);
         recovery = new MajorityRecovery(self, engine, transport, lane);
-        requests = new RaftRequestHandler(
-                engine, rpc, leaderWrites, leaderRecords, members, recovery, votes, reads, notices, storage.pins());
+        RaftRequestHandler requests = new RaftRequestHandler(
+                engine, rpc, leaderWrites, members, recovery, votes, reads, notices, storage.pins());
         transport.serve(
                 new TrustGate(self, context.trust(), engine, transport, executors::nanoTime).guard(requests::handle));
         votes.watch(engine);
@@ -277,11 +276,10 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
                 : CompletableFuture.failedFuture(notRunning());
     }
 
-    private CompletionStage<ConditionalResponse> checkAtLeader(
-            List<ConditionalCommit> group, LeaderRecordWrites asLeader, Duration timeout) {
+    private CompletionStage<ConditionalResponse> checkAtLeader(List<ConditionalCommit> group, Duration timeout) {
         PeerId leader = CommitSender.requireLeader(engine);
         return leader.equals(self)
-                ? asLeader.commit(group)
+                ? leaderWrites.commit(group)
                 : forwarder
                         .forward(leader, RequestType.CONDITIONAL_COMMIT, ConditionalCommit.encodeAll(group), timeout)
                         .thenApply(ConditionalResponse::decode);
@@ -306,7 +304,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             PeerId leader, RequestId id, List<? extends LogCommand> changes, Duration timeout) {
         byte[] entry = LogCommand.encode(changes);
         return leader.equals(self)
-                ? requests.commitAsLeader(id, entry)
+                ? leaderWrites.commit(id, entry)
                 : forwarder
                         .forward(leader, RequestType.WRITE, id.prependTo(entry), timeout)
                         .thenApply(index -> ByteBuffer.wrap(index).getLong());

@@ -22,7 +22,6 @@ import org.pinion.consensus.raft.engine.CommitNotices;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.log.ConditionalCommand;
 import org.pinion.consensus.raft.log.ConditionalCommit;
-import org.pinion.consensus.raft.log.RecordCommand;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.membership.MajorityRecovery;
 import org.pinion.consensus.raft.membership.MemberManager;
@@ -32,8 +31,7 @@ import org.pinion.consensus.raft.replication.Libp2pRaftRpc;
 import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.consensus.raft.writes.ConditionalResponse;
-import org.pinion.consensus.raft.writes.LeaderPinWrites;
-import org.pinion.consensus.raft.writes.LeaderRecordWrites;
+import org.pinion.consensus.raft.writes.LeaderWrites;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -43,8 +41,8 @@ import org.pinion.spi.state.internal.PinState;
 record RaftRequestHandler(
         RatisEngine engine,
         Libp2pRaftRpc rpc,
-        LeaderPinWrites leaderWrites,
-        LeaderRecordWrites recordWrites,
+        LeaderWrites leaderWrites,
+
         MemberManager members,
         MajorityRecovery recovery,
         VoteGate votes,
@@ -73,7 +71,7 @@ record RaftRequestHandler(
                 RequestId id = RequestId.read(request);
                 byte[] entry = new byte[request.remaining()];
                 request.get(entry);
-                yield commitAsLeader(id, entry).thenApply(index -> {
+                yield leaderWrites.commit(id, entry).thenApply(index -> {
                     notifyCommit.run();
                     return ByteBuffer.allocate(Long.BYTES).putLong(index).array();
                 });
@@ -84,7 +82,7 @@ record RaftRequestHandler(
                         notifyCommit, leaderWrites.commit(RequestId.read(request), ConditionalCommand.decode(request)));
             }
             case CONDITIONAL_COMMIT ->
-                respond(notifyCommit, recordWrites.commit(ConditionalCommit.decodeAll(ByteBuffer.wrap(content))));
+                respond(notifyCommit, leaderWrites.commit(ConditionalCommit.decodeAll(ByteBuffer.wrap(content))));
             case READ_RECORDS -> CompletableFuture.completedFuture(reads.serve(content));
             case ADD_PEER -> add(PeerId.ofBytes(content)).thenApply(done -> new byte[0]);
             case LAST_ENTRY -> CompletableFuture.completedFuture(recovery.lastEntry());
@@ -110,7 +108,8 @@ record RaftRequestHandler(
 
     private CompletionStage<Void> add(PeerId peer) {
 
-        return recovery.makeRoomFor(peer).thenCompose(done -> members.addAsLeader(peer));
+        return recovery.makeRoomFor(peer, () -> members.expectReturn(peer))
+                .thenCompose(done -> members.addAsLeader(peer));
     }
 
     private static CompletionStage<byte[]> respond(
@@ -119,12 +118,5 @@ record RaftRequestHandler(
             notifyCommit.run();
             return response.encode();
         });
-    }
-
-    /** Commits an unconditional entry of this peer or of a follower, and returns its index. */
-    CompletableFuture<Long> commitAsLeader(RequestId id, byte[] entry) {
-        return RecordCommand.isEntry(ByteBuffer.wrap(entry))
-                ? recordWrites.commit(id, entry)
-                : leaderWrites.commit(id, entry);
     }
 }

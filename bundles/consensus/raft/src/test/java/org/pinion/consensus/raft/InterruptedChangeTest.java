@@ -13,6 +13,7 @@
  */
 package org.pinion.consensus.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.consensus.raft.TestPins.awaitPins;
 import static org.pinion.consensus.raft.TestPins.pin;
 
@@ -150,6 +151,10 @@ class InterruptedChangeTest {
 
         TestPeer empty = cluster.startWithoutWaiting("first");
 
+        await("a leader", () -> second.consensus().leader().isPresent());
+        assertThat(second.consensus().peers())
+                .as("one member would accept writes with one copy")
+                .hasSize(2);
         awaitMembers(2, empty, second);
         awaitPins(empty, 1);
     }

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pinion.itests.testkit.Await;
+import org.pinion.spi.Pin;
 import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Condition;
 import org.pinion.spi.records.RecordCommit.Durability;
@@ -141,6 +143,45 @@ class RaftCommitCostTest {
             assertThat(lastIndex(leader) - before).isLessThanOrEqualTo(CLIENTS * COMMITS / 4);
             assertThat(follower.consensus().scan("t", "").take(Integer.MAX_VALUE))
                     .hasSize(CLIENTS * COMMITS);
+        }
+    }
+
+    private static Outcome commitWith(TestPeer peer, DerivedPin pin, String key) {
+        List<Write> writes =
+                List.of(new Write("t", "quiet " + key, new byte[1], true), new Write("t", key, new byte[1]));
+        return peer.consensus()
+                .commit(new RecordCommit(writes, Durability.MAJORITY, List.of(), List.of(pin)))
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void aPinBeginsAndEndsInTheEntryOfItsRecordsUnlessItHasChanged() {
+        try (TestCluster cluster = new TestCluster(folder)) {
+            cluster.set("election.timeout", "10m");
+            startThree(cluster);
+            TestPeer leader = cluster.leader();
+            TestPeer follower = cluster.other(leader);
+            Pin pin = TestPins.pinOf(1);
+            long before = lastIndex(leader);
+
+            assertThat(commitWith(follower, new DerivedPin(pin, false, 7), "first"))
+                    .isEqualTo(Outcome.STORED_AT_MAJORITY);
+            assertThat(leader.pins().contains(pin.cid())).isTrue();
+            assertThat(commitWith(follower, new DerivedPin(pin, false, 8), "again"))
+                    .isEqualTo(Outcome.REJECTED);
+            assertThat(commitWith(
+                            follower, new DerivedPin(pin.withAllocations(List.of(leader.id())), true, 0), "other"))
+                    .isEqualTo(Outcome.REJECTED);
+            assertThat(commitWith(follower, new DerivedPin(pin, true, 0), "last"))
+                    .isEqualTo(Outcome.STORED_AT_MAJORITY);
+
+            assertThat(leader.pins().contains(pin.cid())).isFalse();
+            assertThat(lastIndex(leader) - before).isEqualTo(2);
+            assertThat(leader.consensus().scan("t", "").take(10))
+                    .extracting(ClusterRecord::key)
+                    .containsExactly("first", "last", "quiet first", "quiet last");
+            assertThat(leader.changedRecords).containsExactly("first", "last");
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.pinion.ipfsconnector.embedded.blockstore.ReceiptWriter;
 import org.pinion.ipfsconnector.embedded.pinstore.PinStore;
@@ -78,8 +79,8 @@ final class ReceiptService implements NodeReceipts {
     }
 
     @Override
-    public void settle(Map<Receipt, State> states) {
-        repos.get().blocks().receipts().settle(states);
+    public Set<Receipt> settle(Map<Receipt, State> states) {
+        return repos.get().blocks().receipts().settle(states);
     }
 
     @Override
@@ -93,5 +94,10 @@ final class ReceiptService implements NodeReceipts {
         repo.blocks()
                 .receipts()
                 .release(receipts, root -> Objects.equals(repo.pins().depth(root), PinStore.ALL));
+    }
+
+    @Override
+    public void releasePinned(Collection<Receipt> receipts) {
+        repos.get().blocks().receipts().releasePinned(receipts);
     }
 }

@@ -42,6 +42,7 @@ import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.config.Secrets;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.consensus.internal.DerivedPinListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.InlinePermit;
@@ -67,6 +68,7 @@ import org.pinion.spi.pintracker.internal.PinRetries;
 import org.pinion.spi.pintracker.internal.RetainedCopies;
 import org.pinion.spi.pintracker.internal.StatusListener;
 import org.pinion.spi.pintracker.internal.UnpinnedCopies;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.internal.TrashAnchor;
 import org.slf4j.Logger;
@@ -81,6 +83,7 @@ import org.slf4j.LoggerFactory;
 public abstract class AbstractTracker
         implements PinTracker,
                 PinsetListener,
+                DerivedPinListener,
                 PinCount,
                 PinReconciler,
                 PinRetries,
@@ -337,6 +340,15 @@ public abstract class AbstractTracker
     @Override
     public final void unpinned(Pin pin) {
         engine.untrack(pin);
+    }
+
+    @Override
+    public final void derived(DerivedPin change) {
+        if (change.isRemoved()) {
+            engine.untrack(change.pin());
+        } else {
+            engine.track(change.pin(), change.receipt());
+        }
     }
 
     @Override

@@ -56,6 +56,8 @@ import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.internal.PinFailurePolicy;
 import org.pinion.spi.pintracker.internal.StatusListener;
 import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.internal.CopyStore;
+import org.pinion.toolkit.internal.NodeReceipts;
 import org.pinion.toolkit.internal.TrashAnchor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +80,7 @@ final class TrackerEngine {
     private final PinAssignment assignment;
     private final Part<PinState> state;
     private final Part<IpfsConnector> ipfs;
+    private final Part<NodeReceipts> receipts;
     /** The CIDs whose unfinished pins somebody is waiting for, and which therefore wait for no batch. It forgets the oldest. */
     private final Set<Cid> awaited = Collections.synchronizedSet(BoundedMap.newSet(MAX_AWAITED));
 
@@ -143,13 +146,14 @@ final class TrackerEngine {
         assignment = dependencies.assignment;
         state = dependencies.state;
         ipfs = dependencies.ipfs;
+        receipts = dependencies.parts.of(NodeReceipts.class);
         PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
         intake = new PinsetChangeQueue(
                 log,
                 lane,
-                (pin, removed) -> {
+                (pin, removed, receipt) -> {
                     throttle.changed(executors.nanoTime());
-                    take(pin, removed);
+                    take(pin, removed, receipt);
                 },
                 () -> {
                     if (!closing) {
@@ -312,7 +316,12 @@ final class TrackerEngine {
     }
 
     void track(Pin pin) {
-        intake.offer(pin, false);
+        track(pin, 0);
+    }
+
+    /** Tracks a pin that was committed with the write of a receipt, which the node's pin then replaces. */
+    void track(Pin pin, long receipt) {
+        intake.offer(pin, false, receipt);
         if (awaited.contains(pin.cid())) {
             intake.flush();
         }
@@ -323,7 +332,7 @@ final class TrackerEngine {
     }
 
     void untrack(Pin pin) {
-        intake.offer(pin, true);
+        intake.offer(pin, true, 0);
     }
 
     /** Completes when all changes reported so far have been processed, or after a second. */
@@ -348,7 +357,7 @@ final class TrackerEngine {
         lane.close();
     }
 
-    private void take(Pin pin, boolean removed) {
+    private void take(Pin pin, boolean removed, long receipt) {
         unfinished.updateLater();
         if (closing || pin.type() == PinType.META) {
             return;
@@ -359,6 +368,10 @@ final class TrackerEngine {
         } else if (assignment.isElsewhere(pin) && isUnknown(pin.cid())) {
             results.report(pin.cid(), TrackerStatus.REMOTE, 0); // nothing to undo
             return;
+        } else if (receipt != 0 && isUnknown(pin.cid())) {
+            // No earlier unpin of this CID is under way, so the node's pin will last.
+            runner.queue(pin, null, true);
+            Optional.ofNullable(operations.get(pin.cid())).ifPresent(queued -> queued.receipt(receipt));
         } else {
             trackNow(pin);
         }
@@ -534,7 +547,25 @@ final class TrackerEngine {
         });
     }
 
+    /** A receipt that stays is left to its review. */
+    private void releaseReceipts(List<CompletedPins.Completion> batch) {
+        List<CopyStore.Receipt> replaced = batch.stream()
+                .map(CompletedPins.Completion::operation)
+                .filter(operation -> operation.receipt() != 0 && operation.equals(operations.get(operation.cid())))
+                .map(operation -> new CopyStore.Receipt(operation.receipt(), operation.cid()))
+                .toList();
+        NodeReceipts node = replaced.isEmpty() ? null : receipts.now();
+        try {
+            if (node != null) {
+                node.releasePinned(replaced);
+            }
+        } catch (ClusterException e) {
+            log.debug("{} receipts outlast their pins: {}", replaced.size(), e.getMessage());
+        }
+    }
+
     private void pinsCompleted(List<CompletedPins.Completion> batch) {
+        releaseReceipts(batch);
         try {
             // Without the pin set they are indexed as surplus, where the next catch-up looks at them.
             PinState pins = state.now();

@@ -34,6 +34,14 @@ public interface PinChanges {
      */
     Optional<Page> after(Position position, int limit);
 
+    /** As {@link #after}, but it may leave out the {@link org.pinion.spi.records.DerivedPin}s, which agree with their owners anyway. */
+    default Optional<Page> afterWithoutDerived(Position position, int limit) {
+        return after(position, limit);
+    }
+
+    /** Says that all changes which the pin set's writer has staged are derived pins. Only the consensus calls it, before it writes them. */
+    default void markStagedAsDerived() {}
+
     /**
      * A place in the log.
      *

@@ -62,7 +62,7 @@ public final class ChangeLogs {
     /**
      * Consecutive changes, the oldest first and possibly repeated.
      *
-     * @param pins the CIDs of changed pins
+     * @param pins the CIDs of changed pins, perhaps without those that were derived in the commits of their owners
      * @param records the changed records of all tables
      * @param next the place behind them
      */
@@ -118,8 +118,9 @@ public final class ChangeLogs {
                 || place.pins.epoch() != pins.get().end().epoch()) {
             return null;
         }
-        PinChanges.Page cids =
-                withPins ? pins.get().after(place.pins, PAGE).orElse(null) : new PinChanges.Page(List.of(), place.pins);
+        PinChanges.Page cids = withPins
+                ? pins.get().afterWithoutDerived(place.pins, PAGE).orElse(null)
+                : new PinChanges.Page(List.of(), place.pins);
         List<RecordChanges.Change> keys = log.changesFrom(place.records, PAGE).orElse(null);
         return cids == null || keys == null
                 ? null

@@ -101,20 +101,15 @@ public final class MemoryClusterRecords implements ClusterRecords, RecordCommits
             return CompletableFuture.failedFuture(new ClusterException(ErrorCode.NOT_SUPPORTED, reason));
         }
         synchronized (this) {
-            if (!commit.conditions().stream().allMatch(this::holds)) {
+            if (!commit.pins().isEmpty()
+                    || !commit.conditions().stream()
+                            .allMatch(condition -> condition.isMetBy(scan(condition.table(), condition.prefix())))) {
                 return CompletableFuture.completedFuture(RecordCommit.Outcome.REJECTED);
             }
             commit.writes().forEach(this::apply);
         }
         commit.writes().forEach(write -> listeners.forEach(listener -> listener.changed(write.table(), write.key())));
         return CompletableFuture.completedFuture(RecordCommit.Outcome.STORED_AT_MAJORITY);
-    }
-
-    private boolean holds(RecordCommit.Condition condition) {
-        List<String> first = scan(condition.table(), condition.prefix())
-                .map(ClusterRecord::key)
-                .take(1);
-        return condition.firstKey().equals(first.isEmpty() ? "" : first.get(0));
     }
 
     private void apply(RecordCommit.Write write) {

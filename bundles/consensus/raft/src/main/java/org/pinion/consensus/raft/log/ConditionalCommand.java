@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
-import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.consensus.internal.PinWrite.Intent;
@@ -57,7 +56,11 @@ public record ConditionalCommand(PinCommand change, byte[] expected, Completable
                 new CompletableFuture<>());
     }
 
-    private static byte[] digest(@Nullable Pin pin, PinCodec codec) {
+    static boolean isStored(PinStorage storage, Cid cid, byte[] expected) {
+        return Arrays.equals(digest(storage.pins().get(cid).orElse(null), storage.codec()), expected);
+    }
+
+    static byte[] digest(@Nullable Pin pin, PinCodec codec) {
         return pin == null ? new byte[0] : Multihash.sha256(codec.encode(pin)).bytes();
     }
 
@@ -67,9 +70,9 @@ public record ConditionalCommand(PinCommand change, byte[] expected, Completable
         Set<Cid> changed = new HashSet<>();
         for (int i = 0; i < group.size(); i++) {
             Cid cid = group.get(i).change.cid();
-            byte[] stored = digest(storage.pins().get(cid).orElse(null), storage.codec());
+
             accepted.set(
-                    i, !inFlight.contains(cid) && Arrays.equals(stored, group.get(i).expected) && changed.add(cid));
+                    i, !inFlight.contains(cid) && isStored(storage, cid, group.get(i).expected) && changed.add(cid));
         }
         return accepted;
     }
@@ -130,7 +133,6 @@ public record ConditionalCommand(PinCommand change, byte[] expected, Completable
     @Override
     public void writeTo(ByteArrayOutputStream out) {
         change.writeTo(out);
-        out.writeBytes(Varint.encode(expected.length));
-        out.writeBytes(expected);
+        PinCommand.write(out, expected);
     }
 }

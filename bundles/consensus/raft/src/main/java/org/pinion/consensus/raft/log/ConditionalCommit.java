@@ -16,50 +16,101 @@ package org.pinion.consensus.raft.log;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import org.pinion.consensus.common.RecordChange;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.pinion.consensus.common.RecordRows;
+import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.support.Texts;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * A commit with the conditions that the leader checks. The log gets only its changes.
  *
  * <pre>
- * | varint n | n times: table, prefix, first key as {@link Texts} | {@link RecordChange} | ...
+ * | varint n | n times: table, prefix, first key, only value as {@link Texts} | varint n | n times: varint length, digest | {@link EntryChanges} |
  * </pre>
  *
  * @param conditions the conditions on records
- * @param records at least one change
+ * @param expectedPins for each changed pin, what {@link ConditionalCommand#expected} is for a single one
+ * @param changes at least one record
  */
-public record ConditionalCommit(List<RecordCommit.Condition> conditions, List<RecordChange> records) {
+public record ConditionalCommit(
+        List<RecordCommit.Condition> conditions, List<byte[]> expectedPins, EntryChanges changes) {
+    public static ConditionalCommit of(RecordCommit commit, PinCodec codec) {
+        return new ConditionalCommit(
+                commit.conditions(),
+                commit.pins().stream()
+                        .map(change -> ConditionalCommand.digest(change.isRemoved() ? change.pin() : null, codec))
+                        .toList(),
+                EntryChanges.of(commit, codec));
+    }
 
-    /** Whether the stored records meet all conditions, and none of those covers a record with an unapplied change. */
-    public boolean holds(Datastore store, Collection<RecordName> unapplied) {
-        return conditions.stream()
-                .allMatch(condition -> unapplied.stream().noneMatch(name -> name.isUnder(condition))
-                        && RecordRows.holds(store, condition));
+    /** Whether the leader has anything to check. */
+    public boolean isConditional() {
+        return !conditions.isEmpty() || !expectedPins.isEmpty();
+    }
+
+    /**
+     * Returns the positions of the commits whose conditions hold in the stored state, and cover nothing that has an unapplied change. For its
+     * conditions, the commits before it count as unapplied.
+     */
+    public static BitSet check(
+            List<ConditionalCommit> group,
+            PinStorage storage,
+            Collection<RecordName> unappliedRecords,
+            Collection<Cid> unappliedPins) {
+        NavigableSet<RecordName> records = new TreeSet<>(unappliedRecords);
+        Set<Cid> pins = new HashSet<>(unappliedPins);
+        // The writes to one bucket share most of their conditions.
+        Map<RecordCommit.Condition, Boolean> results = new HashMap<>();
+        Predicate<RecordCommit.Condition> holds = condition -> !RecordName.isAnyUnder(records, condition)
+                && results.computeIfAbsent(condition, unknown -> RecordRows.holds(storage.store(), condition));
+        BitSet accepted = new BitSet();
+        for (int i = 0; i < group.size(); i++) {
+            ConditionalCommit commit = group.get(i);
+            if (commit.conditions.stream().allMatch(holds) && commit.hasExpectedPins(storage, pins)) {
+                accepted.set(i);
+                commit.changes.records().forEach(change -> records.add(RecordName.of(change)));
+                commit.changes.pins().forEach(change -> pins.add(change.cid()));
+            }
+        }
+        return accepted;
+    }
+
+    private boolean hasExpectedPins(PinStorage storage, Set<Cid> changing) {
+        return IntStream.range(0, expectedPins.size()).allMatch(i -> {
+            Cid cid = changes.pins().get(i).cid();
+            return !changing.contains(cid) && ConditionalCommand.isStored(storage, cid, expectedPins.get(i));
+        });
     }
 
     public byte[] encode() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(Varint.encode(conditions.size()));
-        conditions.forEach(condition -> Texts.write(out, condition.table(), condition.prefix(), condition.firstKey()));
-        records.forEach(change -> out.writeBytes(change.encode()));
+        conditions.forEach(condition ->
+                Texts.write(out, condition.table(), condition.prefix(), condition.firstKey(), condition.onlyValue()));
+        out.writeBytes(Varint.encode(expectedPins.size()));
+        expectedPins.forEach(digest -> PinCommand.write(out, digest));
+        out.writeBytes(changes.encode());
         return out.toByteArray();
     }
 
     /** Encodes a group, each commit after its length as a varint. */
     public static byte[] encodeAll(List<ConditionalCommit> group) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (ConditionalCommit commit : group) {
-            byte[] bytes = commit.encode();
-            out.writeBytes(Varint.encode(bytes.length));
-            out.writeBytes(bytes);
-        }
+        group.forEach(commit -> PinCommand.write(out, commit.encode()));
         return out.toByteArray();
     }
 
@@ -67,9 +118,7 @@ public record ConditionalCommit(List<RecordCommit.Condition> conditions, List<Re
     public static List<ConditionalCommit> decodeAll(ByteBuffer in) {
         List<ConditionalCommit> group = new ArrayList<>();
         do {
-            byte[] bytes = new byte[Varint.readInt(in, in.remaining())];
-            in.get(bytes);
-            group.add(decode(ByteBuffer.wrap(bytes)));
+            group.add(decode(ByteBuffer.wrap(PinCommand.read(in))));
         } while (in.hasRemaining());
         return group;
     }
@@ -77,11 +126,16 @@ public record ConditionalCommit(List<RecordCommit.Condition> conditions, List<Re
     private static ConditionalCommit decode(ByteBuffer in) {
         List<RecordCommit.Condition> conditions = new ArrayList<>();
         for (int left = Varint.readInt(in, RecordCommit.MAX_WRITES); left > 0; left--) {
-            conditions.add(new RecordCommit.Condition(Texts.read(in), Texts.read(in), Texts.read(in)));
+            conditions.add(new RecordCommit.Condition(Texts.read(in), Texts.read(in), Texts.read(in), Texts.read(in)));
         }
-        if (!in.hasRemaining()) {
-            throw new IllegalArgumentException("the commit changes no record");
+        List<byte[]> expected = new ArrayList<>();
+        for (int left = Varint.readInt(in, RecordCommit.MAX_WRITES); left > 0; left--) {
+            expected.add(PinCommand.read(in));
         }
-        return new ConditionalCommit(conditions, RecordChange.decodeAll(in));
+        EntryChanges changes = EntryChanges.decode(in);
+        if (changes.records().isEmpty() || changes.pins().size() != expected.size()) {
+            throw new IllegalArgumentException("the commit changes no record, or a pin without a condition");
+        }
+        return new ConditionalCommit(conditions, expected, changes);
     }
 }

@@ -62,8 +62,7 @@ public record PinCommand(Cid cid, byte @Nullable [] value) implements LogCommand
         out.write(value == null ? UNPIN : PIN);
         out.writeBytes(cid.bytes());
         if (value != null) {
-            out.writeBytes(Varint.encode(value.length));
-            out.writeBytes(value);
+            write(out, value);
         }
     }
 
@@ -104,6 +103,11 @@ public record PinCommand(Cid cid, byte @Nullable [] value) implements LogCommand
             case UNPIN -> new PinCommand(cid, null);
             default -> throw new IllegalArgumentException("change of unknown kind " + kind);
         };
+    }
+
+    static void write(ByteArrayOutputStream out, byte[] bytes) {
+        out.writeBytes(Varint.encode(bytes.length));
+        out.writeBytes(bytes);
     }
 
     static byte[] read(ByteBuffer entry) {

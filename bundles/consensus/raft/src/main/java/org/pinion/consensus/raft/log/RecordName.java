@@ -13,17 +13,28 @@
  */
 package org.pinion.consensus.raft.log;
 
+import java.util.Comparator;
+import java.util.NavigableSet;
 import org.pinion.consensus.common.RecordChange;
 import org.pinion.spi.records.RecordCommit;
 
-/** Identifies the record that a change concerns. */
-public record RecordName(String table, String key) {
+/** Identifies the record that a change concerns. The names under one prefix sort next to each other. */
+public record RecordName(String table, String key) implements Comparable<RecordName> {
+    private static final Comparator<RecordName> ORDER =
+            Comparator.comparing(RecordName::table).thenComparing(RecordName::key);
+
     public static RecordName of(RecordChange change) {
         return new RecordName(change.table(), change.key());
     }
 
-    /** Whether a change of this record can affect a condition. */
-    boolean isUnder(RecordCommit.Condition condition) {
-        return table.equals(condition.table()) && key.startsWith(condition.prefix());
+    /** Whether a change of one of some records can affect a condition. */
+    static boolean isAnyUnder(NavigableSet<RecordName> names, RecordCommit.Condition condition) {
+        RecordName first = names.ceiling(new RecordName(condition.table(), condition.prefix()));
+        return first != null && first.table.equals(condition.table()) && first.key.startsWith(condition.prefix());
+    }
+
+    @Override
+    public int compareTo(RecordName other) {
+        return ORDER.compare(this, other);
     }
 }

@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.engine.RatisEngine;
@@ -79,16 +78,13 @@ public final class JoinRequests {
             schedule();
             return;
         }
-        Map<PeerId, MemberStatus> responses = new ConcurrentHashMap<>();
-        var unused = CompletableFuture.allOf(Stream.concat(contacts.stream(), engine.members().stream())
-                        .distinct()
-                        .filter(peer -> !peer.equals(self))
-                        .map(peer -> transport
-                                .request(peer, RequestType.STATUS, new byte[0], STATUS_TIMEOUT)
-                                .thenAccept(response -> responses.put(peer, MemberStatus.decode(response))))
-                        .toArray(CompletableFuture<?>[]::new))
-                .exceptionally(silent -> null)
-                .thenCompose(all -> ask(responses))
+        List<PeerId> asked = Stream.concat(contacts.stream(), engine.members().stream())
+                .distinct()
+                .filter(peer -> !peer.equals(self))
+                .toList();
+        var unused = transport
+                .statuses(asked, STATUS_TIMEOUT)
+                .thenCompose(this::ask)
                 .whenComplete((done, failure) -> lane.executeAlways(() -> ended(failure)));
     }
 

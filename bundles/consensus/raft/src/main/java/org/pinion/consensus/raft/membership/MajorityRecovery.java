@@ -19,13 +19,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -87,12 +87,14 @@ public final class MajorityRecovery implements QuorumRecovery {
 
     private CompletableFuture<Census> census() {
         List<PeerId> members = engine.members();
-        Map<PeerId, MemberStatus> responses = new ConcurrentHashMap<>(Map.of(self, engine.view()));
-        return CompletableFuture.allOf(members.stream()
-                        .filter(member -> !member.equals(self))
-                        .map(member -> status(member).thenAccept(status -> responses.put(member, status)))
-                        .toArray(CompletableFuture<?>[]::new))
-                .handle((all, silent) -> census(members, responses));
+        return transport
+                .statuses(
+                        members.stream().filter(member -> !member.equals(self)).toList(), TIMEOUT)
+                .thenApply(others -> {
+                    Map<PeerId, MemberStatus> responses = new HashMap<>(others);
+                    responses.put(self, engine.view());
+                    return census(members, responses);
+                });
     }
 
     private Census census(List<PeerId> members, Map<PeerId, MemberStatus> responses) {
@@ -131,12 +133,6 @@ public final class MajorityRecovery implements QuorumRecovery {
 
     private static ClusterException refusal(String reason) {
         return new ClusterException(ErrorCode.BAD_REQUEST, "nothing was changed: " + reason);
-    }
-
-    private CompletableFuture<MemberStatus> status(PeerId member) {
-        return transport
-                .request(member, RequestType.STATUS, new byte[0], TIMEOUT)
-                .thenApply(MemberStatus::decode);
     }
 
     /** That log has every committed entry that any of the survivors has. */
@@ -190,8 +186,10 @@ public final class MajorityRecovery implements QuorumRecovery {
     /**
      * Goes on alone if the only other member has lost its log, because nobody could be elected to add it again. Of two members each has every
      * committed entry, so none is lost. Completes at once in any other case.
+     *
+     * @param leaving runs before this peer goes on alone
      */
-    public CompletionStage<Void> makeRoomFor(PeerId partner) {
+    public CompletionStage<Void> makeRoomFor(PeerId partner, Runnable leaving) {
         List<PeerId> members = engine.members();
         if (members.size() != 2
                 || !members.contains(partner)
@@ -199,10 +197,12 @@ public final class MajorityRecovery implements QuorumRecovery {
                 || !isSurvivor(engine.view())) {
             return CompletableFuture.completedFuture(null);
         }
-        return status(partner)
+        return transport
+                .status(partner, TIMEOUT)
                 .thenAcceptAsync(
                         theirs -> {
                             if (theirs.waiting() && engine.members().equals(members)) {
+                                leaving.run();
                                 continueWith(List.of(self));
                             }
                         },

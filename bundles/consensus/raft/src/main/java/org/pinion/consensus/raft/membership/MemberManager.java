@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.consensus.raft.engine.LeaderForwarder;
 import org.pinion.consensus.raft.engine.RatisEngine;
@@ -75,6 +76,9 @@ public final class MemberManager {
     private final CompletableFuture<?> firstInquiry;
     private volatile @Nullable Long yieldsUntilNanos;
 
+    /** The only other member, while it is out of the configuration because it has lost its log. */
+    private volatile @Nullable PeerId returning;
+
     /** Confined to the lane. */
     private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
 
@@ -107,7 +111,16 @@ public final class MemberManager {
     public List<PeerId> current() {
         List<PeerId> members = removal.members();
         List<PeerId> others = removal.membersWithoutUs();
+        PeerId partner = returning;
+        if (others == null && partner != null && members.equals(List.of(self))) {
+            return Stream.of(self, partner).sorted().toList();
+        }
         return others != null ? others : members.contains(self) ? members : List.of(self);
+    }
+
+    /** Keeps counting the only other member until it is added again, because a cluster of one accepts writes with one copy. */
+    public void expectReturn(PeerId partner) {
+        returning = partner;
     }
 
     /** Returns true if this peer is a voting member. */
@@ -233,6 +246,9 @@ public final class MemberManager {
     /** Removes a member on the leader, possibly the leader itself. */
     public CompletableFuture<Void> removeAsLeader(PeerId peer) {
         return change(peer, () -> {
+            if (peer.equals(returning)) {
+                returning = null;
+            }
             List<PeerId> members = engine.members();
             if (!members.contains(peer)) {
                 return CompletableFuture.completedFuture(null);
@@ -283,11 +299,7 @@ public final class MemberManager {
     }
 
     private CompletableFuture<MemberStatus> status(PeerId peer, Duration timeout) {
-        return peer.equals(self)
-                ? CompletableFuture.completedFuture(engine.view())
-                : transport
-                        .request(peer, RequestType.STATUS, new byte[0], timeout)
-                        .thenApply(MemberStatus::decode);
+        return peer.equals(self) ? CompletableFuture.completedFuture(engine.view()) : transport.status(peer, timeout);
     }
 
     /** Collects the state of all members, as each reports it. */
@@ -320,6 +332,9 @@ public final class MemberManager {
     private void watch() {
         if (engine.isAlive()) {
             MemberStatus view = engine.view();
+            if (view.members().size() > 1 && !view.leader().isEmpty() && !engine.isChangingMembers()) {
+                returning = null;
+            }
             transport.protect(without(view.members(), self));
             health.sample(view, engine.highestCommitIndex());
             health.claimedBy(engine.takeForeignLeader());

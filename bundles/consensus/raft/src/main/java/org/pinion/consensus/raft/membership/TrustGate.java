@@ -118,14 +118,12 @@ public final class TrustGate {
                         .distinct()
                         .filter(peer -> !peer.equals(self))
                         .limit(MAX_ASKED)
-                        .map(peer -> transport
-                                .request(peer, RequestType.STATUS, new byte[0], STATUS_TIMEOUT)
-                                .thenAccept(response -> {
-                                    newest.accumulateAndGet(MemberStatus.decode(response), TrustGate::newer);
-                                    if (isReported(sender)) {
-                                        over.complete(null);
-                                    }
-                                }))
+                        .map(peer -> transport.status(peer, STATUS_TIMEOUT).thenAccept(response -> {
+                            newest.accumulateAndGet(response, TrustGate::newer);
+                            if (isReported(sender)) {
+                                over.complete(null);
+                            }
+                        }))
                         .toArray(CompletableFuture[]::new))
                 .whenComplete((all, unreachable) -> over.complete(null));
         Waits.pause(STATUS_TIMEOUT, over);

@@ -19,9 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.pinion.consensus.raft.engine.RatisEngine;
 import org.pinion.consensus.raft.storage.PinStorage;
-import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.consensus.raft.transport.RaftTransport;
-import org.pinion.consensus.raft.transport.RequestType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -93,9 +91,7 @@ public final class VoteGate {
     }
 
     private CompletableFuture<Void> poll(PeerId member) {
-        return transport
-                .request(member, RequestType.STATUS, new byte[0], STATUS_TIMEOUT)
-                .thenAccept(response -> eligibility.received(member, MemberStatus.decode(response)));
+        return transport.status(member, STATUS_TIMEOUT).thenAccept(response -> eligibility.received(member, response));
     }
 
     private void startVoting() {

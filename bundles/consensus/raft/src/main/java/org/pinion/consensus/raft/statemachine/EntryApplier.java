@@ -28,6 +28,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.state.internal.PinChanges;
 
 /**
  * Writes committed entries to the pin set and the records. A method that throws has left nothing staged, and can be called again. For the thread
@@ -48,9 +49,7 @@ public final class EntryApplier {
     public void apply(EntryChanges entry, TermIndex position, PinRemovals removals) {
         discardingOnFailure(() -> {
             if (!entry.records().isEmpty()) {
-                WriteBatch batch = new WriteBatch();
-                PinStorage.applied(batch, position);
-                records.apply(batch, entry.records(), staged -> write(staged, List.of()));
+                applyCommits(entry, position, removals);
                 return;
             }
             List<PinCommand> pins = entry.pins();
@@ -64,6 +63,19 @@ public final class EntryApplier {
             PinStorage.applied(last, position);
             write(last, changed);
         });
+    }
+
+    private void applyCommits(EntryChanges entry, TermIndex position, PinRemovals removals) {
+        WriteBatch batch = new WriteBatch();
+        List<PinChange> derived = stage(batch, entry.pins(), removals).stream()
+                .map(change -> change.asDerived(
+                        entry.receipts().getOrDefault(change.pin().cid(), 0L)))
+                .toList();
+        if (!entry.pins().isEmpty() && storage.writer() instanceof PinChanges log) {
+            log.markStagedAsDerived();
+        }
+        PinStorage.applied(batch, position);
+        records.apply(batch, entry.records(), entry.reported(), staged -> write(staged, derived));
     }
 
     /** Removes all records and pins. The content stays pinned on the IPFS node. */

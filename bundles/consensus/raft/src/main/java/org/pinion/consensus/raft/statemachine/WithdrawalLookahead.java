@@ -98,10 +98,6 @@ public final class WithdrawalLookahead {
             overtaken.clear();
             return entry;
         }
-        return new EntryChanges(
-                entry.pins(),
-                entry.records().stream()
-                        .filter(change -> overtaken.getOrDefault(RecordName.of(change), index) <= index)
-                        .toList());
+        return entry.keeping(change -> overtaken.getOrDefault(RecordName.of(change), index) <= index);
     }
 }

@@ -41,6 +41,9 @@ public final class RecordStorage {
     private final RecordFeed feed;
     private final RecordRows.Choice choice;
 
+    /** Stays true once it is, because only the CRDT writes what {@link RecordRows#isPlain} looks for. */
+    private boolean isPlain;
+
     public RecordStorage(PinStorage storage, RecordFeed feed) {
         this(storage, feed, (stored, wanted) -> wanted);
     }
@@ -56,12 +59,24 @@ public final class RecordStorage {
         return RecordRows.isEmpty(storage.store());
     }
 
-    /** Applies the changes of a log entry, together with what the batch holds. They decide whether it may use the reserve. */
-    public void apply(WriteBatch batch, List<RecordChange> changes, Consumer<WriteBatch> write) {
-        changes.forEach(change -> RecordRows.stage(batch, change));
+    /**
+     * Applies the changes of a log entry, together with what the batch holds. They decide whether it may use the reserve.
+     *
+     * @param reported those of the changes that are not quiet
+     */
+    public void apply(
+            WriteBatch batch, List<RecordChange> changes, List<RecordChange> reported, Consumer<WriteBatch> write) {
+        isPlain = isPlain || RecordRows.isPlain(storage.store());
+        for (RecordChange change : changes) {
+            if (isPlain) {
+                RecordRows.stagePlain(batch, change);
+            } else {
+                RecordRows.stage(batch, change);
+            }
+        }
         batch.purpose(policies().purpose(changes));
-        feed.counters().write(storage.store(), batch, changes, () -> write.accept(batch));
-        feed.changed(changes);
+        feed.counters().write(storage.store(), batch, changes, reported, () -> write.accept(batch));
+        feed.changed(reported, changes.size());
     }
 
     /** Whether changes may overtake entries that do not fit on the disk: they withdraw access, and all may use the reserve. Thread-safe. */
@@ -71,7 +86,7 @@ public final class RecordStorage {
 
     /** Durably applies an {@linkplain #isUrgent urgent} entry before its turn. Applying it again later gives the same result. */
     public void applyEarly(List<RecordChange> changes) {
-        apply(new WriteBatch(), changes, batch -> storage.store().write(batch, Durability.SYNC));
+        apply(new WriteBatch(), changes, changes, batch -> storage.store().write(batch, Durability.SYNC));
     }
 
     /** Throws if the disk is too full for a commit of this peer. Once committed, it would block the entries that free space. Thread-safe. */

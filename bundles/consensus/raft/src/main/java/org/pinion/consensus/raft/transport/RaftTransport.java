@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import org.pinion.consensus.raft.support.MemberStatus;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.Registration;
@@ -91,6 +92,20 @@ public final class RaftTransport implements AutoCloseable {
     /** Sends a request to a peer; see {@link PeerChannel#request}. */
     public CompletableFuture<byte[]> request(PeerId peer, RequestType type, byte[] content, Duration timeout) {
         return channel(peer).request(type, content, timeout);
+    }
+
+    /** Asks a peer for its view of the cluster. */
+    public CompletableFuture<MemberStatus> status(PeerId peer, Duration timeout) {
+        return request(peer, RequestType.STATUS, new byte[0], timeout).thenApply(MemberStatus::decode);
+    }
+
+    /** Asks peers for their views at once, and completes with those that have arrived in time. */
+    public CompletableFuture<Map<PeerId, MemberStatus>> statuses(Collection<PeerId> peers, Duration timeout) {
+        Map<PeerId, MemberStatus> responses = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(peers.stream()
+                        .map(peer -> status(peer, timeout).thenAccept(view -> responses.put(peer, view)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((all, silent) -> responses);
     }
 
     /** Sends a request to a peer and waits for the response; see {@link PeerChannel#call}. */

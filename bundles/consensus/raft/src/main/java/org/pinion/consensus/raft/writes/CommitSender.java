@@ -27,6 +27,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Outcome;
+import org.pinion.spi.state.internal.PinCodec;
 
 /**
  * Sends this peer's commits of records to the leader. Concurrent ones share entries. One with conditions is sent once, because a
@@ -41,22 +42,24 @@ public record CommitSender(
         GroupCommit group,
         CommitQueue conditional,
         RecordStorage records,
+        PinCodec codec,
         RecordReads reads,
         Duration timeout) {
     /** Does what {@link org.pinion.spi.records.RecordCommits#commit} specifies, but may also throw. */
     public CompletionStage<Outcome> send(RecordCommit commit) {
-        List<RecordChange> changes = RecordChange.of(commit);
+        ConditionalCommit request = ConditionalCommit.of(commit, codec);
+        List<RecordChange> changes = request.changes().records();
         boolean local = commit.durability() == RecordCommit.Durability.LOCAL;
         records.checkSpace(changes);
         boolean isUrgent = records.isUrgent(changes);
-        if (commit.conditions().isEmpty()) {
+        if (!request.isConditional()) {
             return group.submit(new RecordCommand(changes, local, isUrgent))
                     .thenApply(done -> Outcome.STORED_AT_MAJORITY);
         }
         requireLeader(engine);
         // A withdrawal overtakes at a full member only as a whole entry.
         return conditional
-                .submit(new ConditionalCommit(commit.conditions(), changes), isUrgent)
+                .submit(request, isUrgent)
                 .thenCompose(verdict -> outcome(verdict.index(), verdict.isAccepted(), local));
     }
 

@@ -36,7 +36,7 @@ import org.pinion.spi.exec.Lane;
 public final class ConditionalSender implements GroupCommit.Peer {
     private final PeerId self;
     private final GroupCommit.Peer unconditional;
-    private final LeaderPinWrites asLeader;
+    private final LeaderWrites asLeader;
     private final LeaderForwarder forwarder;
     private final Lane lane;
     private final AtomicLong attempts = new AtomicLong();
@@ -49,11 +49,7 @@ public final class ConditionalSender implements GroupCommit.Peer {
      * @param asLeader commits a group while this peer is the leader
      */
     public ConditionalSender(
-            PeerId self,
-            GroupCommit.Peer unconditional,
-            LeaderPinWrites asLeader,
-            LeaderForwarder forwarder,
-            Lane lane) {
+            PeerId self, GroupCommit.Peer unconditional, LeaderWrites asLeader, LeaderForwarder forwarder, Lane lane) {
         this.self = self;
         this.unconditional = unconditional;
         this.asLeader = asLeader;

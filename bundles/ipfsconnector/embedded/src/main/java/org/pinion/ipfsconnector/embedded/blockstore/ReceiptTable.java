@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -186,12 +188,15 @@ public final class ReceiptTable {
     }
 
     /** See {@link NodeReceipts#settle}. */
-    public void settle(Map<Receipt, State> states) {
+    public Set<Receipt> settle(Map<Receipt, State> states) {
+        Set<Receipt> unknown = new HashSet<>();
         synchronized (changes) {
             WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
             states.forEach((receipt, state) -> {
                 Issued one = find(receipt);
-                if (one != null && one.head.state().compareTo(state) < 0) {
+                if (one == null) {
+                    unknown.add(receipt);
+                } else if (one.head.state().compareTo(state) < 0) {
                     ReceiptRow row = read(one);
                     if (row != null) {
                         batch.put(NodeRows.RECEIPT, receipt, row.in(state).value());
@@ -201,6 +206,7 @@ public final class ReceiptTable {
             });
             write(batch);
         }
+        return unknown;
     }
 
     private synchronized void advance(Issued one, State state) {
@@ -209,13 +215,22 @@ public final class ReceiptTable {
 
     /** Ends receipts. {@code isPinned} tells whether a recursive pin keeps a root. */
     public void release(Collection<Receipt> receipts, Predicate<Cid> isPinned) {
+        release(receipts, isPinned, false);
+    }
+
+    /** See {@link NodeReceipts#releasePinned}. */
+    public void releasePinned(Collection<Receipt> receipts) {
+        release(receipts, root -> true, true);
+    }
+
+    private void release(Collection<Receipt> receipts, Predicate<Cid> isPinned, boolean areCommitted) {
         boolean endsHolds = false;
         synchronized (changes) {
             WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
             for (Receipt receipt : receipts) {
                 Issued one = find(receipt);
                 if (one != null) {
-                    endsHolds |= one.head.state() == State.COMMITTED && endHolds(one);
+                    endsHolds |= (areCommitted || one.head.state() == State.COMMITTED) && endHolds(one);
                     batch.delete(NodeRows.RECEIPT, receipt);
                     remove(receipt);
                 }

@@ -62,13 +62,14 @@ public final class PinsetChangeQueue {
      *
      * @param pin the pin
      * @param removed whether it was removed from the pin set
+     * @param receipt the ID of the receipt that the pin replaces, or 0
      */
-    private record Change(Pin pin, boolean removed) {}
+    private record Change(Pin pin, boolean removed, long receipt) {}
 
     /** Processes a change, in the lane. */
     @FunctionalInterface
     public interface Processor {
-        void take(Pin pin, boolean removed);
+        void take(Pin pin, boolean removed, long receipt);
     }
 
     /** {@code changesMissed} is called when changes were dropped or failed, and must be looked up. */
@@ -81,7 +82,7 @@ public final class PinsetChangeQueue {
     }
 
     /** Queues a change without blocking. */
-    public void offer(Pin pin, boolean removed) {
+    public void offer(Pin pin, boolean removed, long receipt) {
         int count = waiting.incrementAndGet();
         if (count > MAX) {
             missed = true;
@@ -90,7 +91,7 @@ public final class PinsetChangeQueue {
             }
             return;
         }
-        changes.add(new Change(pin, removed));
+        changes.add(new Change(pin, removed, receipt));
         if (planned.compareAndSet(false, true) || count == FLUSH_SIZE) {
             try {
                 lane.execute(this::drain);
@@ -151,7 +152,7 @@ public final class PinsetChangeQueue {
 
     private void take(Change change) {
         try {
-            taker.take(change.pin, change.removed);
+            taker.take(change.pin, change.removed, change.receipt);
         } catch (RuntimeException e) { // one failure must not block the other changes
             missed = true;
             log.warn(

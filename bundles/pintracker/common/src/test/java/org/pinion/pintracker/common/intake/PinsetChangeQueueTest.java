@@ -34,7 +34,7 @@ class PinsetChangeQueueTest {
     private final PinsetChangeQueue intake = new PinsetChangeQueue(
             LoggerFactory.getLogger("test"),
             executors.lane("test", 2),
-            this::take,
+            (pin, removed, receipt) -> take(pin, removed),
             () -> seen.add("missed"),
             () -> inBurst);
 
@@ -48,16 +48,16 @@ class PinsetChangeQueueTest {
         }
         seen.add(number + (gone ? "-" : "+"));
         if (number == 7) {
-            intake.offer(everywhere(8), false);
+            intake.offer(everywhere(8), false, 0);
         }
     }
 
     @Test
     void oneTaskProcessesAllQueuedChangesInOrder() {
         executors.pause();
-        intake.offer(everywhere(1), false);
-        intake.offer(everywhere(2), true);
-        intake.offer(everywhere(1), true);
+        intake.offer(everywhere(1), false, 0);
+        intake.offer(everywhere(2), true, 0);
+        intake.offer(everywhere(1), true, 0);
         executors.runOne();
         assertThat(seen).containsExactly("1+", "2-", "1-");
     }
@@ -65,7 +65,7 @@ class PinsetChangeQueueTest {
     @Test
     void aChangeDuringARunGetsTheNextRun() {
         executors.pause();
-        intake.offer(everywhere(7), false);
+        intake.offer(everywhere(7), false, 0);
         executors.runOne();
         assertThat(seen).containsExactly("7+");
         executors.runOne();
@@ -75,7 +75,7 @@ class PinsetChangeQueueTest {
     @Test
     void aFailedChangeRequestsACatchUpAndBlocksNoOther() {
         executors.pause();
-        IntStream.rangeClosed(12, 15).forEach(number -> intake.offer(everywhere(number), false));
+        IntStream.rangeClosed(12, 15).forEach(number -> intake.offer(everywhere(number), false, 0));
         executors.run();
         assertThat(seen).containsExactly("12+", "15+", "missed");
     }
@@ -83,24 +83,25 @@ class PinsetChangeQueueTest {
     @Test
     void anOverflowRequestsOneCatchUpAfterTheQueueIsDrained() {
         executors.pause();
-        IntStream.range(0, PinsetChangeQueue.MAX + 5).forEach(number -> intake.offer(everywhere(20 + number), false));
+        IntStream.range(0, PinsetChangeQueue.MAX + 5)
+                .forEach(number -> intake.offer(everywhere(20 + number), false, 0));
         assertThat(seen).isEmpty();
         executors.run();
         assertThat(seen).hasSize(PinsetChangeQueue.MAX + 1).endsWith(20 + PinsetChangeQueue.MAX - 1 + "+", "missed");
         seen.clear();
-        intake.offer(everywhere(1), false);
+        intake.offer(everywhere(1), false, 0);
         assertThat(seen).containsExactly("1+");
     }
 
     @Test
     void duringABurstChangesWaitForTheNextBatchOrForAReader() {
         inBurst = true;
-        intake.offer(everywhere(1), false);
-        intake.offer(everywhere(2), false);
+        intake.offer(everywhere(1), false, 0);
+        intake.offer(everywhere(2), false, 0);
         assertThat(seen).containsExactly("1+");
 
         executors.advance(PinsetChangeQueue.BATCH_INTERVAL);
-        intake.offer(everywhere(3), false);
+        intake.offer(everywhere(3), false, 0);
         assertThat(seen).containsExactly("1+", "2+");
 
         assertThat(intake.processed()).isCompleted();

@@ -1,0 +1,71 @@
+/*
+ * Licensed under the Apache License, Version 2.0 (the "License");
+ * you may not use this file except in compliance with the License.
+ * You may obtain a copy of the License at
+ *
+ *     http://www.apache.org/licenses/LICENSE-2.0
+ *
+ * Unless required by applicable law or agreed to in writing, software
+ * distributed under the License is distributed on an "AS IS" BASIS,
+ * WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+ * See the License for the specific language governing permissions and
+ * limitations under the License.
+ */
+package org.pinion.buckets;
+
+import java.util.Optional;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.part.Part;
+import org.pinion.spi.records.DerivedPin;
+import org.pinion.toolkit.table.Commit;
+
+/**
+ * Adds the pins that begin or end with a version to its commit. It makes those records quiet that then leave nothing to the sweep or the ledger,
+ * and adds the conditions under which that is true. Thread-safe; blocks.
+ *
+ * @spec bundles/buckets/README.md "A write"
+ */
+record ObjectPins(BucketTables tables, Part<PinOwners> owners) {
+    /**
+     * Adds the pin of new content, unless the bucket's copies have changed since it was derived.
+     *
+     * @param hidesNone whether the commit ends all earlier versions of the key
+     */
+    void addFirst(Commit commit, BucketReader reader, ObjectVersion version, DerivedPin pin, boolean hidesNone) {
+        PinOptions terms = pin.pin().options();
+        if (!commit.addPin(
+                pin,
+                reader.buckets(),
+                version.bucket(),
+                (key, row) -> row.bucket().minCopies() == terms.replicationMin()
+                        && row.bucket().maxCopies() == terms.replicationMax())) {
+            return;
+        }
+        // Content that its user keeps again no longer counts as that user's trash.
+        if (reader.ends().keys(version.cid() + "/").take(1).isEmpty()) {
+            commit.quiet(tables.owners(), version.ownerKey());
+        }
+        String rules = SettingRow.Kind.LIFECYCLE.start(BucketRow.idOf(version.bucket()));
+        if (hidesNone
+                && version.isObject()
+                && reader.settings().keys(rules).take(1).isEmpty()) {
+            commit.requireFirstKey(tables.settings(), rules, "").quiet(tables.keys(), version.rowKey());
+        }
+    }
+
+    /** Adds the removal of a pin whose only owner ends. The end itself stays reported, because the trash lists it. */
+    void addRemoval(Commit commit, BucketReader reader, ObjectVersion ended) {
+        PinOwners pins = owners.now();
+        if (pins == null || !ended.hasPin()) {
+            return;
+        }
+        String ownerKey = ended.ownerKey();
+        Optional<DerivedPin> removal = pins.removalWith(ended.cid(), ObjectRecords.idOf(ownerKey));
+        if (removal.isPresent()
+                && commit.addPin(
+                        removal.get(), reader.owners(), ended.cid() + "/", (key, row) -> key.equals(ownerKey))) {
+            commit.quiet(tables.owners(), ownerKey).quiet(tables.keys(), ended.rowKey());
+        }
+    }
+}
