@@ -181,7 +181,7 @@ class RaftCommitCostTest {
             assertThat(leader.consensus().scan("t", "").take(10))
                     .extracting(ClusterRecord::key)
                     .containsExactly("first", "last", "quiet first", "quiet last");
-            assertThat(leader.changedRecords).containsExactly("first", "last");
+            assertThat(leader.changedRecords()).containsExactly("first", "last");
         }
     }
 
