@@ -27,29 +27,28 @@ import org.pinion.toolkit.table.Commit;
  * @spec bundles/buckets/README.md "A write"
  */
 record ObjectPins(BucketTables tables, Part<PinOwners> owners) {
-    /**
-     * Adds the pin of new content, unless the bucket's copies have changed since it was derived.
-     *
-     * @param hidesNone whether the commit ends all earlier versions of the key
-     */
-    void addFirst(Commit commit, BucketReader reader, ObjectVersion version, DerivedPin pin, boolean hidesNone) {
+    /** Adds the pin of new content, and returns false if the bucket's copies have changed since it was derived. */
+    boolean addFirst(Commit commit, ObjectVersion version, DerivedPin pin, BucketReader reader) {
         PinOptions terms = pin.pin().options();
-        if (!commit.addPin(
+        return commit.addPin(
                 pin,
                 reader.buckets(),
                 version.bucket(),
                 (key, row) -> row.bucket().minCopies() == terms.replicationMin()
-                        && row.bucket().maxCopies() == terms.replicationMax())) {
-            return;
-        }
-        // Content that its user keeps again no longer counts as that user's trash.
+                        && row.bucket().maxCopies() == terms.replicationMax());
+    }
+
+    /** For a version that comes with its pin. Content with an end may count as its user's trash, until the ledger sees the new owner. */
+    void quietOwner(Commit commit, ObjectVersion version, BucketReader reader) {
         if (reader.ends().keys(version.cid() + "/").take(1).isEmpty()) {
             commit.quiet(tables.owners(), version.ownerKey());
         }
+    }
+
+    /** For a version that comes with its pin, and hides no other. The sweep has to see parts, and objects under lifecycle rules. */
+    void quietVersion(Commit commit, ObjectVersion version, BucketReader reader) {
         String rules = SettingRow.Kind.LIFECYCLE.start(BucketRow.idOf(version.bucket()));
-        if (hidesNone
-                && version.isObject()
-                && reader.settings().keys(rules).take(1).isEmpty()) {
+        if (version.isObject() && reader.settings().keys(rules).take(1).isEmpty()) {
             commit.requireFirstKey(tables.settings(), rules, "").quiet(tables.keys(), version.rowKey());
         }
     }

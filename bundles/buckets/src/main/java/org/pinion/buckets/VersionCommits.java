@@ -91,13 +91,19 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
             BucketReader reader,
             ObjectVersion entry,
             BiConsumer<BucketReader, Optional<ObjectVersion>> check,
-            DerivedPin pin) {
+            DerivedPin pin,
+            boolean isInTrash) {
         List<ObjectVersion> versions = reader.versions(entry.slot());
         check.accept(reader, versions.stream().filter(reader::isLive).findFirst());
         Replacement next = replacing(reader, entry, entry.isObject(), versions, List.of());
-        pins.addFirst(next.commit(), reader, next.placed(), pin, next.ended().size() == versions.size());
-        if (!next.commit().hasPins()) {
+        if (!pins.addFirst(next.commit(), next.placed(), pin, reader)) {
             return false;
+        }
+        if (!isInTrash) {
+            pins.quietOwner(next.commit(), next.placed(), reader);
+        }
+        if (next.ended().size() == versions.size()) {
+            pins.quietVersion(next.commit(), next.placed(), reader);
         }
         next.ended().forEach(ended -> pins.addRemoval(next.commit(), reader, ended));
         return next.commit().commit(Durability.MAJORITY) != Outcome.REJECTED;
@@ -178,12 +184,8 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
             Commit commit = tables.commits()
                     .begin()
                     .requireFirstKey(tables.keys(), slot, versions.get(0).rowKey());
-            addEnd(
-                    commit,
-                    reader,
-                    live.get(0),
-                    endOf(live.get(0), reason, live.get(0).began()));
-            if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
+            addDeletion(commit, reader, live.get(0), reason);
+            if (tryCommit(commit)) {
                 return;
             }
         }
@@ -261,10 +263,13 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
     void end(BucketReader reader, List<ObjectVersion> versions, Reason reason) {
         List<ObjectVersion> oldestFirst = new ArrayList<>(versions);
         Collections.reverse(oldestFirst);
-        inCommits(oldestFirst, (commit, ending) -> {
-            addEnd(commit, reader, ending, endOf(ending, reason, ending.began()));
-            pins.addRemoval(commit, reader, ending);
-        });
+        inCommits(oldestFirst, (commit, ending) -> addDeletion(commit, reader, ending, reason));
+    }
+
+    /** Ends a version without a successor, and its pin with it if that is possible. */
+    private void addDeletion(Commit commit, BucketReader reader, ObjectVersion ending, Reason reason) {
+        addEnd(commit, reader, ending, endOf(ending, reason, ending.began()));
+        pins.addRemoval(commit, reader, ending);
     }
 
     /** Ends versions of distinct keys at a majority. It stops at the first commit that is rejected, or that {@code guard} refuses; that may add conditions. */
@@ -272,10 +277,9 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
         for (Iterator<ObjectVersion> left = versions.iterator(); left.hasNext(); ) {
             Commit commit = tables.commits().begin();
             while (left.hasNext() && hasRoom(commit)) {
-                ObjectVersion ending = left.next();
-                addEnd(commit, reader, ending, endOf(ending, reason, ending.began()));
+                addDeletion(commit, reader, left.next(), reason);
             }
-            if (!guard.test(commit) || commit.commit(Durability.MAJORITY) == Outcome.REJECTED) {
+            if (!guard.test(commit) || !tryCommit(commit)) {
                 return;
             }
         }
@@ -312,23 +316,31 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
         }
     }
 
-    /** A commit with pins is sent only once, whereas one without them waits for an election. Repeating its ends is harmless. */
-    private static boolean commitWithPins(Commit commit) {
-        try {
-            return commit.commit(Durability.MAJORITY) != Outcome.REJECTED;
-        } catch (ClusterException e) {
-            if (e.code() != ErrorCode.UNAVAILABLE) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    static void commit(Commit commit) {
-        if (commit.hasPins() && commitWithPins(commit)) {
-            return;
+    /** Returns false if a commit is rejected even without its pins, which are then left to their review. */
+    private static boolean tryCommit(Commit commit) {
+        boolean hadPins = commit.hasPins();
+        if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
+            return true;
         }
         commit.dropPins();
+        return hadPins && commit.commit(Durability.MAJORITY) != Outcome.REJECTED;
+    }
+
+    /** For a commit without conditions of its own. With pins it is sent only once, whereas without them it waits for an election. */
+    static void commit(Commit commit) {
+        if (commit.hasPins()) {
+            try {
+                if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
+                    return;
+                }
+            } catch (ClusterException e) {
+                if (e.code() != ErrorCode.UNAVAILABLE) {
+                    throw e;
+                }
+            }
+            // Repeating its ends is harmless.
+            commit.dropPins();
+        }
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
                 return;

@@ -232,10 +232,11 @@ final class VersionWriter {
         }
 
         @Override
-        public boolean commit(DerivedPin pin) {
+        public boolean commit(DerivedPin pin, boolean isInTrash) {
             AtomicBoolean hasPin = new AtomicBoolean();
             admit(admitted(), () -> {
-                hasPin.set(terms.consumed().isEmpty() && commits.putWithPin(barrier, entry, this::check, pin));
+                hasPin.set(
+                        terms.consumed().isEmpty() && commits.putWithPin(barrier, entry, this::check, pin, isInTrash));
                 if (!hasPin.get()) {
                     put();
                 }

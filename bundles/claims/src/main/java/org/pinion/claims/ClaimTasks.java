@@ -179,11 +179,7 @@ final class ClaimTasks {
             add(batch, KEY + key, due.isBefore(clock.instant()) ? clock.instant() : due, 0);
         }
         List<Cid> cids = pinsOf(group);
-        // Ended claims without a pin leave nothing to do. A pin that arrives later is in the log of pins.
-        boolean isOver = group.claims().stream().noneMatch(Claim::isLive);
-        cids.stream()
-                .filter(cid -> !isOver || state.get().contains(cid))
-                .forEach(cid -> checkPin(batch, cid, 0, failures));
+        cids.forEach(cid -> checkPin(batch, cid, 0, failures));
         return cids;
     }
 

@@ -83,7 +83,7 @@ final class BucketCluster implements AutoCloseable {
         startBundle(cluster.peer(peer));
     }
 
-    /** Under Raft too, the running peers write each pin after its commit, as they do for content that has a pin already or is in the trash. */
+    /** Under Raft too, the running peers write each pin after its commit, as they do for content that has a pin already. */
     void letPinsFollow() {
         cluster.peers.forEach(peer -> peer.override(RecordQuorum.class, "commitsPins", none -> false));
     }

@@ -38,6 +38,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.toolkit.internal.UserTrash;
 
 /** Under Raft, a pin begins and ends in the entry of its only object. */
 class ObjectPinsTest {
@@ -133,6 +134,35 @@ class ObjectPinsTest {
         collectGarbage();
         BucketCluster.restore(cluster.peer(2).operator(), "pin=photos/a");
         assertThat(buckets.read(0, "a")).isEqualTo(1);
+    }
+
+    @Test
+    void aConditionalDeletionIsOneEntry() {
+        buckets.upload(0, "a", 1);
+        cluster.run(IDLE);
+
+        assertThat(entriesOf(() -> buckets.open(1).removeIf("a", object -> true)))
+                .isEqualTo(1);
+
+        assertThat(buckets.pins()).doesNotContain(FIRST);
+    }
+
+    @Test
+    void contentInTheTrashGetsItsPinAtOnceAndNoLongerCountsAsTrash() {
+        UserTrash trash = cluster.peer(2).get(UserTrash.class);
+        long before = trash.bytesOf("ada");
+        buckets.upload(0, "a", 1);
+        cluster.run(IDLE);
+        buckets.open(0).remove(List.of("a"));
+        cluster.run(IDLE);
+        assertThat(trash.bytesOf("ada")).isGreaterThan(before);
+
+        assertThat(entriesOf(() -> buckets.upload(1, "b", 1))).isEqualTo(1);
+
+        assertThat(trash.bytesOf("ada")).isEqualTo(before);
+        assertThat(cluster.peers)
+                .allMatch(peer -> peer.node.pins.containsKey(FIRST)
+                        && peer.node.receipts.list().isEmpty());
     }
 
     @Test

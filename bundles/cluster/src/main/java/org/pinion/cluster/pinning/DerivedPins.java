@@ -38,7 +38,6 @@ import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.part.Part;
-import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordQuorum;
 import org.slf4j.Logger;
@@ -59,7 +58,7 @@ final class DerivedPins implements FirstPins, PinsetListener, DerivedPinListener
 
     private final InstantSource clock;
     private final Part<RecordQuorum> quorum;
-    private final Part<UnpinRetention> trash;
+
     private final ConsensusGateway gateway;
     private final PinWriter pins;
     private final OwnerReconciler reconciler;
@@ -71,7 +70,7 @@ final class DerivedPins implements FirstPins, PinsetListener, DerivedPinListener
     DerivedPins(LocalPeer peer, ConsensusGateway gateway, PinWriter pins, OwnerReconciler reconciler) {
         clock = peer.executors().clock();
         quorum = peer.part(RecordQuorum.class);
-        trash = peer.part(UnpinRetention.class);
+
         audit = peer.part(AuditLog.class);
         this.gateway = gateway;
         this.pins = pins;
@@ -85,8 +84,7 @@ final class DerivedPins implements FirstPins, PinsetListener, DerivedPinListener
 
     @Override
     public Optional<DerivedPin> firstPin(PinOwner owner, Pin content, long receipt) {
-        // The ledger reviews an owner with an expiry, and one whose content counts as a user's trash.
-        if (!isSupported() || owner.terms().expireAt() != null || isInTrash(content.cid())) {
+        if (!isSupported()) {
             return Optional.empty();
         }
         try {
@@ -103,11 +101,6 @@ final class DerivedPins implements FirstPins, PinsetListener, DerivedPinListener
             LOG.debug("the pin of {} will follow its commit: {}", content.cid(), e.getMessage());
             return Optional.empty();
         }
-    }
-
-    private boolean isInTrash(Cid cid) {
-        UnpinRetention retention = trash.now();
-        return retention != null && retention.retains(cid);
     }
 
     /** See {@link org.pinion.spi.owner.PinOwners#removalWith}. */

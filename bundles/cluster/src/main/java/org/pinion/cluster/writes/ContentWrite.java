@@ -178,7 +178,7 @@ final class ContentWrite implements ContentWrites.Write {
         try {
             if (pin.isEmpty()) {
                 owner.commit();
-            } else if (owner.commit(pin.get())) {
+            } else if (owner.commit(pin.get(), services.mayBeInTrash(root))) {
                 services.pending().settleLater(this);
                 return;
             }

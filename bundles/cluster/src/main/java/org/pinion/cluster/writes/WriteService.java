@@ -21,6 +21,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.content.ContentCommitter;
 import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.internal.ContentWrites;
 import org.pinion.toolkit.internal.CopyStore;
@@ -39,6 +40,7 @@ public final class WriteService implements ContentWrites, ContentCommitter {
                 peer.part(Members.class),
                 peer.part(PinOwners.class),
                 peer.part(PinStorage.class),
+                peer.part(UnpinRetention.class),
                 firstPins,
                 pins,
                 new PendingWrites(peer));

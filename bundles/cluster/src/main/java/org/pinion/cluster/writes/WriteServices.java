@@ -13,10 +13,12 @@
  */
 package org.pinion.cluster.writes;
 
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.internal.CopyStore;
 import org.pinion.toolkit.internal.Members;
@@ -28,11 +30,18 @@ record WriteServices(
         Part<Members> members,
         Part<PinOwners> owners,
         Part<PinStorage> storage,
+        Part<UnpinRetention> trash,
         FirstPins firstPins,
         CommittedPins pins,
         PendingWrites pending) {
     boolean issuesReceipts(PeerId peer) {
         CopyStore store = copies.now();
         return store != null && store.issuesReceipts(peer);
+    }
+
+    /** True while the trash is stopped, because it may have the content. Blocks on the disk. */
+    boolean mayBeInTrash(Cid root) {
+        UnpinRetention retention = trash.now();
+        return retention == null || retention.retains(root);
     }
 }

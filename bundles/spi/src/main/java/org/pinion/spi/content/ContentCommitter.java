@@ -74,9 +74,10 @@ public interface ContentCommitter {
         /**
          * As {@link #commit}, but it may add the new pin of the content to the commit.
          *
+         * @param isInTrash whether the content may count as a user's trash, which only a review of the owner ends
          * @return whether the pin has been written
          */
-        default boolean commit(DerivedPin pin) {
+        default boolean commit(DerivedPin pin, boolean isInTrash) {
             commit();
             return false;
         }
