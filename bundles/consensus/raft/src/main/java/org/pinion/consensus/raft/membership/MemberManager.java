@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -246,7 +247,7 @@ public final class MemberManager {
     /** Removes a member on the leader, possibly the leader itself. */
     public CompletableFuture<Void> removeAsLeader(PeerId peer) {
         return change(peer, () -> {
-            if (peer.equals(returning)) {
+            if (Objects.equals(peer, returning)) {
                 returning = null;
             }
             List<PeerId> members = engine.members();
