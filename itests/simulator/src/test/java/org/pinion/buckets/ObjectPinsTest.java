@@ -258,7 +258,8 @@ class ObjectPinsTest {
         });
 
         buckets.upload(1, "a", 1);
-        cluster.run(IDLE);
+        // Later, the peers that take over the bucket's review would correct the pin too.
+        cluster.run(Duration.ofSeconds(10));
 
         assertThat(cluster.peer(1).pin(FIRST).orElseThrow().options().replicationMin())
                 .isEqualTo(3);
