@@ -125,6 +125,7 @@ final class SimulatedRaft extends SimulatedConsensus implements Quorum {
         return ConditionalCommit.check(
                         List.of(request),
                         leader.storage,
+                        leader.records.reader(),
                         changing.records().stream().map(RecordName::of).toList(),
                         changing.pins().stream().map(PinCommand::cid).toList())
                 .get(0);

@@ -58,6 +58,7 @@ final class SimulatedRaftReplica implements BarrierReader.Replica {
         cluster = raft.cluster;
         storage = new PinStorage(process.store, raft.state, raft.state, raft.codec);
         records = new RecordStorage(storage, raft.recordFeed);
+        raft.recordFeed.startCaching(process.store);
         applier = new EntryApplier(storage, records, raft.feed::synced);
         lookahead = new WithdrawalLookahead(records, progress);
         progress.advance(appliedIndex());

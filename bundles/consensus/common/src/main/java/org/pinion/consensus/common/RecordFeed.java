@@ -16,13 +16,17 @@ package org.pinion.consensus.common;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.spi.records.RecordReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notifies listeners of changed cluster records, and counts the changes. Any thread. */
+/** Passes the changes of cluster records to what depends on them: the counters, the cache and the listeners. Any thread. */
 public final class RecordFeed {
     private static final Logger LOG = LoggerFactory.getLogger("org.pinion.consensus.common");
 
@@ -30,6 +34,7 @@ public final class RecordFeed {
     private final LongAdder count = new LongAdder();
     private final RecordCounters counters = new RecordCounters();
     private volatile boolean halfInstalled;
+    private volatile @Nullable RecordCache cache;
 
     /** Reads the current listeners for each group of changes. */
     public RecordFeed(Supplier<List<RecordListener>> listeners) {
@@ -41,13 +46,40 @@ public final class RecordFeed {
         return counters;
     }
 
+    /** Has reads of a store remembered until {@link #stopCaching}. Meanwhile, all its records have to be written through {@link #write}. */
+    public void startCaching(Datastore store) {
+        cache = new RecordCache(store);
+    }
+
+    /** Undoes {@link #startCaching}, before another engine can write the records. */
+    public void stopCaching() {
+        cache = null;
+    }
+
+    /** Writes a batch as {@link RecordCounters#write} does, and reports its changes. */
+    public void write(
+            Datastore store,
+            WriteBatch batch,
+            List<RecordChange> changes,
+            List<RecordChange> reported,
+            Runnable write) {
+        RecordCache known = cache;
+        counters.write(store, batch, changes, reported, known == null ? write : () -> known.write(changes, write));
+        changed(reported, changes.size());
+    }
+
+    /** The records in a store, from memory where that is possible. */
+    public RecordReader reader(Datastore store) {
+        RecordCache known = cache;
+        return known != null && known.isOf(store) ? known : RecordRows.reader(store);
+    }
+
     /** Reports changes that are readable. A listener that throws does not affect the others. */
     public void changed(List<RecordChange> changes) {
         changed(changes, changes.size());
     }
 
-    /** As the other method, for the reported ones among {@code total} changes. */
-    public void changed(List<RecordChange> changes, int total) {
+    private void changed(List<RecordChange> changes, int total) {
         count.add(total);
         for (RecordListener listener : listeners.get()) {
             for (RecordChange change : changes) {

@@ -21,6 +21,7 @@ import org.pinion.spi.consensus.internal.TrustRecord;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.toolkit.table.TablePolicies;
 import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.internal.TableRestore;
@@ -28,19 +29,26 @@ import org.pinion.toolkit.table.internal.TableRestore;
 /** Applies the {@linkplain TablePolicy policies of tables} to the records in a datastore. For one operation on one thread; blocks on the disk. */
 public final class RecordPolicies {
     private final Datastore store;
+    private final RecordReader declarations;
     private final TablePolicies policies;
     private final TableRestore restore;
 
     /** Reads nothing yet. */
     public RecordPolicies(Datastore store) {
+        this(store, RecordRows.reader(store));
+    }
+
+    /** Reads the declared policies through a reader of the same store. */
+    public RecordPolicies(Datastore store, RecordReader declarations) {
         this.store = store;
+        this.declarations = declarations;
         policies = new TablePolicies(this::declared);
         restore = new TableRestore(policies);
     }
 
     private Optional<byte[]> declared(String table) {
         try {
-            return RecordRows.value(store, TablePolicies.TABLE, table);
+            return declarations.get(TablePolicies.TABLE, table);
         } catch (CorruptDataException unreadable) {
             return Optional.of(new byte[0]);
         }

@@ -35,7 +35,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.datastore.internal.KeySearch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecord;
-import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.records.SavedRecord;
 
 /**
@@ -134,9 +134,19 @@ public final class RecordRows {
                 .map(row -> decode(row.key(), row.value(), live).change());
     }
 
-    /** Whether the stored records meet a condition. */
-    public static boolean holds(Datastore store, RecordCommit.Condition condition) {
-        return condition.isMetBy(records(store, condition.table(), condition.prefix()));
+    /** Reads the records of a store. */
+    public static RecordReader reader(Datastore store) {
+        return new RecordReader() {
+            @Override
+            public Optional<byte[]> get(String table, String key) {
+                return value(store, table, key);
+            }
+
+            @Override
+            public Cursor<ClusterRecord> scan(String table, String prefix, String fromKey) {
+                return records(store, table, prefix, fromKey.isEmpty() ? prefix : fromKey);
+            }
+        };
     }
 
     /** All tombstones, sorted by name. */

@@ -33,6 +33,7 @@ import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordCounter;
 import org.pinion.spi.records.RecordCounts;
 import org.pinion.spi.records.RecordQuorum;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.records.StateSnapshot;
 
 /** Reads cluster records from {@link RecordRows} and checks writes. A consensus component adds the replication. */
@@ -57,6 +58,10 @@ public abstract class StoredRecords
     private Datastore storeOf(String table) {
         checkReadable(table);
         return store();
+    }
+
+    private RecordReader readerOf(String table) {
+        return recordFeed().reader(storeOf(table));
     }
 
     /** The feed through which this consensus writes and reports its changes. */
@@ -136,19 +141,17 @@ public abstract class StoredRecords
 
     @Override
     public final Optional<byte[]> get(String table, String key) {
-        return ClusterRecord.isTable(table) ? RecordRows.value(storeOf(table), table, key) : Optional.empty();
+        return ClusterRecord.isTable(table) ? readerOf(table).get(table, key) : Optional.empty();
     }
 
     @Override
     public final Cursor<ClusterRecord> scan(String table, String prefix) {
-        return ClusterRecord.isTable(table) ? RecordRows.records(storeOf(table), table, prefix) : Cursor.empty();
+        return scan(table, prefix, "");
     }
 
     @Override
     public final Cursor<ClusterRecord> scan(String table, String prefix, String fromKey) {
-        return ClusterRecord.isTable(table)
-                ? RecordRows.records(storeOf(table), table, prefix, fromKey)
-                : Cursor.empty();
+        return ClusterRecord.isTable(table) ? readerOf(table).scan(table, prefix, fromKey) : Cursor.empty();
     }
 
     @Override

@@ -103,6 +103,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
     private final RaftReadiness readiness;
     private final MajorityRecovery recovery;
     private final Executors executors;
+    private final RecordFeed recordFeed;
     private final RaftMemberMark member;
     /** Guards against callbacks that the engine makes before the constructor has finished. */
     private volatile boolean started;
@@ -138,6 +139,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         transport = context.transport();
         executors = context.executors();
         member = context.member();
+        recordFeed = context.recordFeed();
         feed = new ChangeFeed(context.listeners());
         lane = context.executors().lane("consensus.raft", MAX_TASKS);
         answers = Answers.atOnce(context.executors(), "consensus.raft.answers");
@@ -149,7 +151,8 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             DataFolder.Start start = join
                     ? folder.join(storage)
                     : folder.open(storage, List.copyOf(founders), member, this, context.recordFeed());
-            records = new RecordStorage(storage, context.recordFeed());
+            records = new RecordStorage(storage, recordFeed);
+            recordFeed.startCaching(storage.store());
             votes = new VoteGate(self, member.exists(), transport, storage, lane);
             rpc = new Libp2pRaftRpc(transport, settings.networkTimeout(), this::isNoCandidate);
             machine = new PinStateMachine(storage, records, start.founders().size(), this);
@@ -157,6 +160,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
             engine = RatisEngine.start(
                     self, start.founders(), start.fresh(), isAlone, folder.path(), settings, rpc, machine);
         } catch (IOException | RuntimeException e) {
+            recordFeed.stopCaching();
             lane.close();
             answers.close();
             transport.close();
@@ -166,7 +170,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
         forwarder = new LeaderForwarder(notices, engine);
         writes = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
         recordWrites = new GroupCommit(lane, this, settings, answers, context.executors()::nanoTime);
-        leaderWrites = new LeaderWrites(engine, storage, settings.networkTimeout());
+        leaderWrites = new LeaderWrites(engine, storage, records, settings.networkTimeout());
         conditionalSender = new ConditionalSender(self, this, leaderWrites, forwarder, lane);
         conditionalWrites = new GroupCommit(lane, conditionalSender, settings, answers, context.executors()::nanoTime);
         members = new MemberManager(self, engine, transport, forwarder, context.trust(), settings, executors);
@@ -362,6 +366,7 @@ final class RaftNode implements GroupCommit.Peer, PinStateMachine.Observer {
      * Rejects new writes and stops. Writes that wait for a leader fail. Blocks for a few seconds.
      */
     void close(boolean transferLeadership) {
+        recordFeed.stopCaching();
         writes.stopAccepting();
         recordWrites.stopAccepting();
         conditionalWrites.stopAccepting();

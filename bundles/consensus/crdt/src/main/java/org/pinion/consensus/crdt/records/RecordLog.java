@@ -94,7 +94,9 @@ final class RecordLog {
      * @param commits one that has conditions comes alone, and has no entries if they do not hold
      */
     List<List<LogEntry>> write(List<RecordCommit> commits, long nowMillis) {
-        if (!commits.get(0).conditions().stream().allMatch(condition -> RecordRows.holds(storage.store(), condition))) {
+        if (!commits.get(0).conditions().stream()
+                .allMatch(condition -> condition.isMetBy(
+                        RecordRows.records(storage.store(), condition.table(), condition.prefix())))) {
             return List.of(List.of());
         }
         // What this peer has accepted from a peer before removing it stands, and precedes the removal in the log.

@@ -18,21 +18,19 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.pinion.consensus.common.RecordRows;
 import org.pinion.consensus.raft.storage.PinStorage;
 import org.pinion.consensus.raft.support.Texts;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Varint;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.state.internal.PinCodec;
 
 /**
@@ -69,14 +67,14 @@ public record ConditionalCommit(
     public static BitSet check(
             List<ConditionalCommit> group,
             PinStorage storage,
+            RecordReader stored,
             Collection<RecordName> unappliedRecords,
             Collection<Cid> unappliedPins) {
         NavigableSet<RecordName> records = new TreeSet<>(unappliedRecords);
         Set<Cid> pins = new HashSet<>(unappliedPins);
-        // The writes to one bucket share most of their conditions.
-        Map<RecordCommit.Condition, Boolean> results = new HashMap<>();
+
         Predicate<RecordCommit.Condition> holds = condition -> !RecordName.isAnyUnder(records, condition)
-                && results.computeIfAbsent(condition, unknown -> RecordRows.holds(storage.store(), condition));
+                && condition.isMetBy(stored.scan(condition.table(), condition.prefix(), ""));
         BitSet accepted = new BitSet();
         for (int i = 0; i < group.size(); i++) {
             ConditionalCommit commit = group.get(i);

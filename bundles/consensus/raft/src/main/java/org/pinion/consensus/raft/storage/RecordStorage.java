@@ -26,6 +26,7 @@ import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.RecordReader;
 
 /**
  * The cluster records as a part of the state machine. One thread writes; the getters are thread-safe.
@@ -55,6 +56,11 @@ public final class RecordStorage {
         this.feed = feed;
     }
 
+    /** Thread-safe. */
+    public RecordReader reader() {
+        return feed.reader(storage.store());
+    }
+
     public boolean isEmpty() {
         return RecordRows.isEmpty(storage.store());
     }
@@ -75,8 +81,7 @@ public final class RecordStorage {
             }
         }
         batch.purpose(policies().purpose(changes));
-        feed.counters().write(storage.store(), batch, changes, reported, () -> write.accept(batch));
-        feed.changed(reported, changes.size());
+        feed.write(storage.store(), batch, changes, reported, () -> write.accept(batch));
     }
 
     /** Whether changes may overtake entries that do not fit on the disk: they withdraw access, and all may use the reserve. Thread-safe. */
@@ -104,7 +109,7 @@ public final class RecordStorage {
     }
 
     private RecordPolicies policies() {
-        return new RecordPolicies(storage.store());
+        return new RecordPolicies(storage.store(), reader());
     }
 
     /** See {@link RecordFeed#isHalfInstalled}. */
@@ -124,9 +129,10 @@ public final class RecordStorage {
     }
 
     private void replace(Cursor<RecordChange> records, Consumer<WriteBatch> write) {
-        RecordRows.replace(storage.store(), records, choice, (batch, changes) -> {
-            feed.counters().write(storage.store(), batch, changes, () -> write.accept(batch));
-            feed.changed(changes);
-        });
+        RecordRows.replace(
+                storage.store(),
+                records,
+                choice,
+                (batch, changes) -> feed.write(storage.store(), batch, changes, changes, () -> write.accept(batch)));
     }
 }

@@ -29,6 +29,7 @@ import org.pinion.consensus.raft.log.PinCommand;
 import org.pinion.consensus.raft.log.RecordName;
 import org.pinion.consensus.raft.log.RequestId;
 import org.pinion.consensus.raft.storage.PinStorage;
+import org.pinion.consensus.raft.storage.RecordStorage;
 import org.pinion.ipld.multiformats.Cid;
 
 /**
@@ -38,6 +39,7 @@ import org.pinion.ipld.multiformats.Cid;
 public final class LeaderWrites {
     private final RatisEngine engine;
     private final PinStorage storage;
+    private final RecordStorage stored;
     private final Duration timeout;
     private final UnappliedChanges<Cid> pins;
     private final UnappliedChanges<RecordName> records;
@@ -47,7 +49,8 @@ public final class LeaderWrites {
 
     private long requests;
 
-    public LeaderWrites(RatisEngine engine, PinStorage storage, Duration timeout) {
+    public LeaderWrites(RatisEngine engine, PinStorage storage, RecordStorage stored, Duration timeout) {
+        this.stored = stored;
         this.engine = engine;
         this.storage = storage;
         this.timeout = timeout;
@@ -79,7 +82,7 @@ public final class LeaderWrites {
 
     /** Appends the commits whose conditions hold as one entry. Throws {@code UNAVAILABLE} unless this peer is a ready leader. */
     public synchronized CompletableFuture<ConditionalResponse> commit(List<ConditionalCommit> group) {
-        BitSet accepted = ConditionalCommit.check(group, storage, records.keys(), pins.keys());
+        BitSet accepted = ConditionalCommit.check(group, storage, stored.reader(), records.keys(), pins.keys());
         if (accepted.isEmpty()) {
             return records.rejection(timeout);
         }
