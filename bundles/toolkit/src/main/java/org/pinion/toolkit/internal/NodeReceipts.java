@@ -75,7 +75,4 @@ public interface NodeReceipts {
 
     /** Ends receipts, and ignores unknown ones. A power loss may undo it. */
     void release(Collection<Receipt> receipts);
-
-    /** As {@link #release}, for receipts whose writes are committed, and whose roots the node has pinned since. */
-    void releasePinned(Collection<Receipt> receipts);
 }

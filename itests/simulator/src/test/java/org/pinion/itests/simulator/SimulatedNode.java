@@ -15,6 +15,7 @@ package org.pinion.itests.simulator;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,11 +44,15 @@ import org.pinion.spi.ipfsconnector.IpfsRepo;
 import org.pinion.spi.ipfsconnector.internal.IpfsScrub;
 import org.pinion.spi.ipfsconnector.internal.StoredBlock;
 import org.pinion.spi.ipfsconnector.internal.UnavailableCopies;
+import org.pinion.spi.records.DerivedPin;
+import org.pinion.toolkit.internal.CopyStore;
+import org.pinion.toolkit.internal.NodeReceipts;
+import org.pinion.toolkit.internal.ReceiptPinning;
 import org.pinion.toolkit.internal.TrashAnchor;
 
 /** An IPFS node that collects garbage at once, so that a wrong unpin always costs the copy. It survives restarts of its peer. */
 public final class SimulatedNode
-        implements IpfsConnector, IpfsRepo, IpfsBlocks, IpfsScrub, PinMeter, UnavailableCopies {
+        implements IpfsConnector, IpfsRepo, IpfsBlocks, IpfsScrub, PinMeter, ReceiptPinning, UnavailableCopies {
     private static final Duration PIN_TIMEOUT = Duration.ofSeconds(10);
 
     /** The content of which it has all blocks, pinned or just added. */
@@ -137,6 +142,27 @@ public final class SimulatedNode
         }
         fetch(pin, done, peer.cluster.now().plus(PIN_TIMEOUT));
         return done;
+    }
+
+    @Override
+    public Set<Cid> pinReceived(List<DerivedPin> received) {
+        Set<Cid> pinned = new HashSet<>();
+        for (DerivedPin one : received) {
+            Cid cid = one.pin().cid();
+            CopyStore.Receipt receipt = new CopyStore.Receipt(one.receipt(), cid);
+            if (up
+                    && !peer.diskFull
+                    && receipts.list().containsKey(receipt)
+                    && copies.contains(cid)
+                    && !unavailable.contains(cid)
+                    && !pins.containsKey(cid)) {
+                pins.put(cid, IpfsPinStatus.RECURSIVE);
+                receipts.settle(Map.of(receipt, NodeReceipts.State.COMMITTED));
+                receipts.release(List.of(receipt));
+                pinned.add(cid);
+            }
+        }
+        return pinned;
     }
 
     private void fetch(Pin pin, CompletableFuture<Void> done, Instant deadline) {

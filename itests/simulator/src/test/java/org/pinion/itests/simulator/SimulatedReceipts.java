@@ -146,12 +146,6 @@ public final class SimulatedReceipts implements NodeReceipts {
     }
 
     @Override
-    public void releasePinned(Collection<Receipt> receipts) {
-        receipts.forEach(receipt -> states.replace(receipt, State.COMMITTED));
-        release(receipts);
-    }
-
-    @Override
     public Map<Receipt, State> list() {
         return new LinkedHashMap<>(states);
     }

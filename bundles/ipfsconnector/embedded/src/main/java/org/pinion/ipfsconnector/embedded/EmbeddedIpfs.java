@@ -105,11 +105,13 @@ import org.pinion.spi.names.IpnsTransport;
 import org.pinion.spi.observations.Figure;
 import org.pinion.spi.observations.FigureSource;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.replication.BlockPush;
 import org.pinion.spi.replication.PushStream;
 import org.pinion.spi.replication.PushTicket;
 import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.NodeReceipts;
+import org.pinion.toolkit.internal.ReceiptPinning;
 import org.pinion.toolkit.internal.UnpinnedBlocks;
 
 /**
@@ -152,6 +154,7 @@ public final class EmbeddedIpfs
                 NodePins,
                 ProblemSource,
                 ReachSource,
+                ReceiptPinning,
                 NodeStorage,
                 SpaceRefusals,
                 UnavailableCopies,
@@ -323,6 +326,11 @@ public final class EmbeddedIpfs
     @Override
     public CompletableFuture<Void> pin(Pin pin) {
         return pins.pin(pin);
+    }
+
+    @Override
+    public Set<Cid> pinReceived(List<DerivedPin> received) {
+        return pins.pinReceived(received);
     }
 
     @Override

@@ -13,6 +13,8 @@
  */
 package org.pinion.ipfsconnector.embedded;
 
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.network.IpfsNetwork;
@@ -21,12 +23,14 @@ import org.pinion.ipfsconnector.embedded.pinning.Pinner;
 import org.pinion.ipfsconnector.embedded.pinstore.PinSizeScan;
 import org.pinion.ipfsconnector.embedded.repo.CurrentRepo;
 import org.pinion.ipfsconnector.embedded.repo.NodeRepo;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.guard.Guards;
 
 /** Runs the node's pins: in batches where their blocks are present, and otherwise each on a thread. Thread-safe. */
@@ -58,6 +62,12 @@ final class PinScheduler {
         CompletableFuture<Void> result = new CompletableFuture<>();
         batcher.pin(pin, result, () -> pinAlone(pin, false, result));
         return result;
+    }
+
+    /** See {@link ReceiptPinning#pinReceived}. */
+    Set<Cid> pinReceived(List<DerivedPin> received) {
+        Pinner pinner = pinnerOrNull();
+        return pinner == null ? Set.of() : pinner.pinReceived(received, new Pinner.Limits(guards, sizes.now()));
     }
 
     CompletableFuture<Void> pinLocally(Pin pin) {

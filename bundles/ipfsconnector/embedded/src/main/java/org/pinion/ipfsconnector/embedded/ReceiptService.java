@@ -95,9 +95,4 @@ final class ReceiptService implements NodeReceipts {
                 .receipts()
                 .release(receipts, root -> Objects.equals(repo.pins().depth(root), PinStore.ALL));
     }
-
-    @Override
-    public void releasePinned(Collection<Receipt> receipts) {
-        repos.get().blocks().receipts().releasePinned(receipts);
-    }
 }

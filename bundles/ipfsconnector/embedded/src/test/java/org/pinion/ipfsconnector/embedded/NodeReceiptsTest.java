@@ -19,14 +19,17 @@ import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +47,7 @@ import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.denylist.Denylist;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.guard.Guard;
 import org.pinion.toolkit.internal.CopyStore;
 import org.pinion.toolkit.internal.CopyStore.Receipt;
@@ -191,6 +195,91 @@ class NodeReceiptsTest extends ReceiptsContract {
     }
 
     @Test
+    void contentThatWasPinnedAndUnpinnedUnderItsReceiptAwaitsNoPin() {
+        store(1, Map.of(cid, blocks));
+        pinAndUnpin(TestNode.recursive(cid));
+        settle(1, cid, false);
+
+        release(1, cid);
+
+        assertThat(node.collect()).hasSize(3);
+    }
+
+    @Test
+    void contentThatIsUnpinnedJustAfterANewReceiptStillAwaitsItsPin() {
+        node.put(blocks);
+        node.pin(cid);
+        store(1, Map.of(cid, blocks));
+        node.ipfs.unpin(cid).join();
+        settle(1, cid, false);
+
+        release(1, cid);
+        restart();
+
+        assertThat(node.collect()).isEmpty();
+    }
+
+    private Set<Cid> pinReceived(long id, Cid... roots) {
+        return node.ipfs.pinReceived(Stream.of(roots)
+                .map(root -> new DerivedPin(TestNode.recursive(root), false, id))
+                .toList());
+    }
+
+    @Test
+    void aBlockFromItsStoreToItsPinTakesFiveRowsAndOneFsync() {
+        Block first = dag(5).get(1);
+        Block block = dag(6).get(1);
+        store(1, Map.of(first.cid(), List.of(first)));
+        List<WriteBatch.Change> rows = new CopyOnWriteArrayList<>();
+        disk.beforeWrite = batch -> batch.changes().stream()
+                .filter(row -> HexFormat.of()
+                        .formatHex(row.key())
+                        .contains(
+                                HexFormat.of().formatHex(block.cid().multihash().bytes())))
+                .forEach(rows::add);
+        disk.syncs.set(0);
+
+        store(2, Map.of(block.cid(), List.of(block)));
+        assertThat(pinReceived(2, block.cid())).containsExactly(block.cid());
+
+        // The block, its entry, the receipt, the pin, and the deletion of the receipt.
+        assertThat(rows).hasSize(5);
+        assertThat(disk.syncs).hasValue(1);
+        assertThat(states()).containsOnlyKeys(1L);
+        assertThat(survivesCollection(List.of(block))).isTrue();
+    }
+
+    @Test
+    void aReceivedPinEndsTheHoldsOfTheStreamThatHasBroughtItsBlocks() {
+        node.put(blocks);
+        store(1, Map.of(cid, List.of()));
+
+        assertThat(pinReceived(1, cid)).containsExactly(cid);
+
+        assertThat(node.findPin(blocks.get(2).cid())).contains(cid);
+        node.ipfs.unpin(cid).join();
+        assertThat(node.collect()).hasSize(3);
+    }
+
+    @Test
+    void onlyTheNamedReceiptOfIntactContentWithoutAPinBecomesOne() {
+        List<Block> pinned = dag(2);
+        List<Block> ofAnotherWrite = dag(3);
+        Cid[] roots = {
+            cid, pinned.get(0).cid(), ofAnotherWrite.get(0).cid(), dag(4).get(0).cid()
+        };
+        store(1, Map.of(cid, blocks, roots[1], pinned));
+        store(2, Map.of(roots[2], ofAnotherWrite));
+        node.pin(roots[1]);
+        damage(blocks);
+
+        assertThat(pinReceived(1, roots)).isEmpty();
+
+        assertThat(receipts().list()).hasSize(3);
+        assertThat(node.ipfs.pinStatus(TestNode.recursive(cid)).join()).isEqualTo(IpfsPinStatus.UNPINNED);
+    }
+
+    @Test
     void noBlockOfAReceiptCanBeRemovedEvenBelowADamagedRoot() {
         store(1, Map.of(cid, blocks));
         pinAndUnpin(TestNode.recursive(cid));
@@ -256,6 +345,7 @@ class NodeReceiptsTest extends ReceiptsContract {
 
         assertThat(refusals).containsOnlyKeys(stored.get(0).cid(), sent.get(0).cid());
         assertThat(node.ipfs.contains(sent.get(1).cid())).isFalse();
+        assertThat(pinReceived(1, cid)).isEmpty();
         assertThat(keeps(TestNode.recursive(cid))).isFalse();
         assertThat(node.ipfs.pin(TestNode.recursive(cid)))
                 .failsWithin(Duration.ofSeconds(10))

@@ -175,6 +175,18 @@ final class PinRunner {
         return changed;
     }
 
+    /** Records pins that the node has made without an operation, with one write. {@code current} reads a pin from the pin set. */
+    void recordReceived(List<Pin> pins, Function<Cid, Optional<Pin>> current) {
+        List<Tracked> rows = new ArrayList<>();
+        for (Pin pin : pins) {
+            figures.begun();
+            figures.succeeded();
+            rows.add(new Tracked(
+                    pin.cid(), current.apply(pin.cid()).orElse(null), TrackRow.pinned(pin, clock.millis())));
+        }
+        results.pinned(rows);
+    }
+
     /** False if an opposing operation has replaced this one. */
     private boolean isCurrent(TrackerOperation operation) {
         return operation.equals(operations.get(operation.cid()));

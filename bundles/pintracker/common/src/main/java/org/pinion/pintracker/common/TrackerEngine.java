@@ -55,9 +55,8 @@ import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.ReplicaCheck;
 import org.pinion.spi.pintracker.internal.PinFailurePolicy;
 import org.pinion.spi.pintracker.internal.StatusListener;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.toolkit.internal.CopyStore;
-import org.pinion.toolkit.internal.NodeReceipts;
 import org.pinion.toolkit.internal.TrashAnchor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,16 +79,18 @@ final class TrackerEngine {
     private final PinAssignment assignment;
     private final Part<PinState> state;
     private final Part<IpfsConnector> ipfs;
-    private final Part<NodeReceipts> receipts;
+
     /** The CIDs whose unfinished pins somebody is waiting for, and which therefore wait for no batch. It forgets the oldest. */
     private final Set<Cid> awaited = Collections.synchronizedSet(BoundedMap.newSet(MAX_AWAITED));
 
+    private final Runnable changesMissed;
     private final PinsetChangeQueue intake;
     private final ResultRecorder results;
     private final OperationTable operations;
     private final PinScheduler pinning;
     private final PinRunner runner;
     private final CompletedPins completed;
+    private final ReceivedPins received;
     private final Unpinner unpinning;
     private final RetryScheduler retries;
     private final Retention retention;
@@ -146,7 +147,8 @@ final class TrackerEngine {
         assignment = dependencies.assignment;
         state = dependencies.state;
         ipfs = dependencies.ipfs;
-        receipts = dependencies.parts.of(NodeReceipts.class);
+        changesMissed = dependencies.changesMissed;
+
         PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
         intake = new PinsetChangeQueue(
                 log,
@@ -155,9 +157,10 @@ final class TrackerEngine {
                     throttle.changed(executors.nanoTime());
                     take(pin, removed, receipt);
                 },
+                this::pinReceived,
                 () -> {
                     if (!closing) {
-                        dependencies.changesMissed.run();
+                        changesMissed.run();
                     }
                 },
                 () -> throttle.isBurst(executors.nanoTime()));
@@ -219,6 +222,8 @@ final class TrackerEngine {
                 this::pin,
                 intake::missed,
                 this::dispatch));
+        received = new ReceivedPins(new ReceivedPins.Dependencies(
+                lane, executors::nanoTime, ipfs, this::isUnknown, this::recordReceived, this::trackNow));
         completed = new CompletedPins(
                 lane, awaited, operations::queuedPins, pinning::ended, this::pinsCompleted, this::dispatch);
     }
@@ -362,20 +367,39 @@ final class TrackerEngine {
         if (closing || pin.type() == PinType.META) {
             return;
         }
+        received.finish(pin.cid());
         retention.forget(pin.cid());
         if (removed) {
             unpinning.removed(pin.cid(), null);
         } else if (assignment.isElsewhere(pin) && isUnknown(pin.cid())) {
             results.report(pin.cid(), TrackerStatus.REMOTE, 0); // nothing to undo
             return;
-        } else if (receipt != 0 && isUnknown(pin.cid())) {
-            // No earlier unpin of this CID is under way, so the node's pin will last.
-            runner.queue(pin, null, true);
-            Optional.ofNullable(operations.get(pin.cid())).ifPresent(queued -> queued.receipt(receipt));
+        } else if (receipt != 0 && !assignment.isElsewhere(pin) && received.add(new DerivedPin(pin, false, receipt))) {
+            return;
         } else {
             trackNow(pin);
         }
         dispatch();
+    }
+
+    /** After a failure, the catch-up finds the pins that have no row. */
+    private void pinReceived() {
+        if (closing) {
+            return;
+        }
+        try {
+            received.pinAll();
+        } catch (ClusterException e) {
+            log.debug("received pins wait for the next catch-up: {}", e.getMessage());
+            changesMissed.run();
+        }
+        received.planRetry(this::pinReceived);
+        dispatch();
+    }
+
+    private void recordReceived(List<Pin> pins) {
+        pins.forEach(pin -> awaited.remove(pin.cid()));
+        runner.recordReceived(pins, state.get()::get);
     }
 
     /** Whether a CID has neither a row nor an operation. */
@@ -547,25 +571,8 @@ final class TrackerEngine {
         });
     }
 
-    /** A receipt that stays is left to its review. */
-    private void releaseReceipts(List<CompletedPins.Completion> batch) {
-        List<CopyStore.Receipt> replaced = batch.stream()
-                .map(CompletedPins.Completion::operation)
-                .filter(operation -> operation.receipt() != 0 && operation.equals(operations.get(operation.cid())))
-                .map(operation -> new CopyStore.Receipt(operation.receipt(), operation.cid()))
-                .toList();
-        NodeReceipts node = replaced.isEmpty() ? null : receipts.now();
-        try {
-            if (node != null) {
-                node.releasePinned(replaced);
-            }
-        } catch (ClusterException e) {
-            log.debug("{} receipts outlast their pins: {}", replaced.size(), e.getMessage());
-        }
-    }
-
     private void pinsCompleted(List<CompletedPins.Completion> batch) {
-        releaseReceipts(batch);
+
         try {
             // Without the pin set they are indexed as surplus, where the next catch-up looks at them.
             PinState pins = state.now();

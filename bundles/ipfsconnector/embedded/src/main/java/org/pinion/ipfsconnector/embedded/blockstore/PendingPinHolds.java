@@ -188,6 +188,17 @@ public final class PendingPinHolds {
         write(batch);
     }
 
+    /** Holds blocks for an earlier add, unless a later one does. It takes the place of a receipt, so a full disk accepts it. */
+    void holdAtLeast(List<Cid> blocks, long add) {
+        WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+        Locks.run(lock, () -> {
+            blocks.stream()
+                    .filter(cid -> numberOf(cid) < add)
+                    .forEach(cid -> batch.put(NodeRows.AWAITED, cid.multihash(), add));
+            write(batch);
+        });
+    }
+
     /** The number of a new add. */
     long next() {
         return Locks.call(lock, () -> {

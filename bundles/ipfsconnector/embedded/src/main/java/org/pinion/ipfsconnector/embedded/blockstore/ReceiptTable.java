@@ -33,6 +33,7 @@ import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReadableRows;
 import org.pinion.ipfsconnector.embedded.rows.ReceiptRow;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.Pin;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Datastore.Durability;
@@ -63,6 +64,9 @@ public final class ReceiptTable {
     private final LongSupplier nanoTime;
     private final Map<Receipt, Issued> issued = new LinkedHashMap<>();
     private final Map<Cid, List<Receipt>> byRoot = new HashMap<>();
+
+    /** The receipts whose content has been pinned since they were issued, so that it awaits no pin. */
+    private final Set<Receipt> pinned = new HashSet<>();
 
     /** Serializes the changes of existing rows, so that none revives a released receipt. */
     private final Object changes = new Object();
@@ -99,6 +103,7 @@ public final class ReceiptTable {
 
     private synchronized void remove(Receipt receipt) {
         issued.remove(receipt);
+        pinned.remove(receipt);
         List<Receipt> ofRoot = byRoot.get(receipt.root());
         if (ofRoot != null && ofRoot.remove(receipt) && ofRoot.isEmpty()) {
             byRoot.remove(receipt.root());
@@ -213,32 +218,61 @@ public final class ReceiptTable {
         issued.put(one.head.receipt(), new Issued(one.head.in(state), one.hasList, one.epoch, one.sinceNanos));
     }
 
+    /** Notes that a pin has been made or confirmed. */
+    public synchronized void notePinned(Pin pin) {
+        if (pin.maxDepth() < 0) {
+            pinned.addAll(byRoot.getOrDefault(pin.cid(), List.of()));
+        }
+    }
+
+    private synchronized boolean wasPinned(Receipt receipt) {
+        return pinned.contains(receipt);
+    }
+
     /** Ends receipts. {@code isPinned} tells whether a recursive pin keeps a root. */
     public void release(Collection<Receipt> receipts, Predicate<Cid> isPinned) {
-        release(receipts, isPinned, false);
-    }
-
-    /** See {@link NodeReceipts#releasePinned}. */
-    public void releasePinned(Collection<Receipt> receipts) {
-        release(receipts, root -> true, true);
-    }
-
-    private void release(Collection<Receipt> receipts, Predicate<Cid> isPinned, boolean areCommitted) {
-        boolean endsHolds = false;
+        boolean leavesGarbage = false;
         synchronized (changes) {
             WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
             for (Receipt receipt : receipts) {
                 Issued one = find(receipt);
-                if (one != null) {
-                    endsHolds |= (areCommitted || one.head.state() == State.COMMITTED) && endHolds(one);
-                    batch.delete(NodeRows.RECEIPT, receipt);
-                    remove(receipt);
+                boolean isKept = isPinned.test(receipt.root());
+                leavesGarbage |= !isKept;
+                if (one == null) {
+                    continue;
                 }
+                if (one.head.state() == State.COMMITTED) {
+                    leavesGarbage |= endHolds(one);
+                } else if (!isKept && one.head.isRecursive() && !wasPinned(receipt)) {
+                    awaitPin(one);
+                }
+                batch.delete(NodeRows.RECEIPT, receipt);
+                remove(receipt);
             }
             write(batch);
         }
-        if (endsHolds || !receipts.stream().map(Receipt::root).allMatch(isPinned)) {
+        if (leavesGarbage) {
             store.garbage().mayHaveGrown();
+        }
+    }
+
+    /** Ends receipts whose roots have just been pinned, which has ended their holds too. */
+    public void releasePinned(Collection<Receipt> receipts) {
+        synchronized (changes) {
+            WriteBatch batch = new WriteBatch(Purpose.MAKING_ROOM);
+            for (Receipt receipt : receipts) {
+                batch.delete(NodeRows.RECEIPT, receipt);
+                remove(receipt);
+            }
+            write(batch);
+        }
+    }
+
+    /** The pin of a write without an owner may still be on its way, so its blocks await that as those of a stream do. */
+    private void awaitPin(Issued one) {
+        ReceiptRow row = read(one);
+        if (row != null) {
+            store.pendingPins().holdAtLeast(row.blocks(), row.add());
         }
     }
 

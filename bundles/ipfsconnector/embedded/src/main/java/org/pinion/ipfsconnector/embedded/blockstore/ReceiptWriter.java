@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.rows.NodeRows;
 import org.pinion.ipfsconnector.embedded.rows.ReceiptRow;
@@ -37,7 +38,7 @@ import org.pinion.toolkit.internal.NodeReceipts;
 import org.pinion.toolkit.internal.NodeReceipts.Dag;
 import org.pinion.toolkit.internal.NodeReceipts.State;
 
-/** Stores one batch of DAGs under their receipts, with one write for the blocks, one for the holds and receipts, and one fsync. For one thread. */
+/** Stores one batch of DAGs under their receipts, with one write for the blocks, one for the receipts, and one fsync. For one thread. */
 public final class ReceiptWriter {
     private final Blockstore store;
     private final Map<Receipt, ClusterException> refusals = new HashMap<>();
@@ -112,7 +113,7 @@ public final class ReceiptWriter {
         }
     }
 
-    /** The blocks also await their pin as those of a stream do, for a write that has no owner. */
+    /** A block that is sent beside its DAG has no receipt, and awaits a pin as those of a stream do. */
     private List<ReceiptRow> putRows() {
         long add = store.pendingPins().next();
         WriteBatch batch = new WriteBatch(Purpose.RECORDS);
@@ -125,8 +126,12 @@ public final class ReceiptWriter {
             rows.add(row);
             batch.put(NodeRows.RECEIPT, row.receipt(), row.value());
             if (row.isRecursive()) {
-                row.blocks().forEach(cid -> awaited.add(cid.multihash()));
-                one.dag.blocks().forEach(block -> awaited.add(block.cid().multihash()));
+                Set<Multihash> listed =
+                        row.blocks().stream().map(Cid::multihash).collect(Collectors.toSet());
+                one.dag.blocks().stream()
+                        .map(block -> block.cid().multihash())
+                        .filter(hash -> !listed.contains(hash))
+                        .forEach(awaited::add);
             }
         }
         awaited.removeIf(hash -> hash.code() == Multihash.IDENTITY);

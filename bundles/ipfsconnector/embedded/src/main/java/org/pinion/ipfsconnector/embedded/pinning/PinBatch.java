@@ -35,7 +35,6 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.informer.internal.InformerTicks;
-import org.pinion.spi.part.Part;
 import org.pinion.toolkit.guard.Guards;
 import org.pinion.toolkit.internal.CopyStore.Receipt;
 import org.slf4j.Logger;
@@ -50,6 +49,9 @@ final class PinBatch {
 
     /** A longer walk would delay the other pins, and costs more than a write and a thread of its own. */
     private static final int MAX_BLOCKS = 32;
+
+    /** A receipt needs no walk, so only {@link PinStore#putNew} limits it. */
+    private static final int MAX_RECEIVED_BLOCKS = 1000;
 
     private final Blockstore blocks;
     private final PinStore pins;
@@ -109,7 +111,7 @@ final class PinBatch {
         }
         Integer depth = pins.depth(cid);
         boolean added = depth == null
-                ? takeFromReceipt(request, guards) || walk(request, guards)
+                ? takeFromReceipt(request, guards, MAX_BLOCKS) || walk(request, guards)
                 : depth == pin.maxDepth() && !blocks.pendingPins().isPending(cid);
         if (added) {
             requests.put(cid, request);
@@ -117,11 +119,27 @@ final class PinBatch {
         return added;
     }
 
+    /** Adds a new pin whose content a receipt keeps. Returns false if it has to be queued, which also reports why it fails. */
+    boolean addReceived(Request request, Receipt receipt, Guards guards) {
+        Cid cid = receipt.root();
+        try {
+            if (!blocks.receipts().isIssued(receipt)
+                    || mayBeDamaged(cid)
+                    || !takeFromReceipt(request, guards, MAX_RECEIVED_BLOCKS)) {
+                return false;
+            }
+        } catch (ClusterException refused) {
+            return false;
+        }
+        requests.put(cid, request);
+        return true;
+    }
+
     /** A receipt lists the blocks that were found complete when they were stored. */
-    private boolean takeFromReceipt(Request request, Guards guards) {
+    private boolean takeFromReceipt(Request request, Guards guards, int maxBlocks) {
         Pin pin = request.pin;
         ReceiptRow row = pin.maxDepth() < 0 ? blocks.receipts().complete(pin.cid(), true) : null;
-        if (row == null || row.below().size() >= MAX_BLOCKS) {
+        if (row == null || row.below().size() >= maxBlocks) {
             return false;
         }
         guards.sizeLimit(pin).check(pin.cid(), row.bytes());
@@ -162,10 +180,10 @@ final class PinBatch {
     }
 
     /** Writes the pins, and completes them when they are durable. */
-    void commit(Part<SizeRecorder> sizes) {
+    void commit(@Nullable SizeRecorder sizes) {
         try {
             if (!walked.isEmpty()) {
-                write(sizes.now());
+                write(sizes);
             }
             completeWhenDurable();
         } catch (RuntimeException failure) {
@@ -215,7 +233,10 @@ final class PinBatch {
         requests.forEach((cid, request) -> {
             if (mayBeDamaged(cid)) {
                 request.runAlone.run();
-            } else if (covered.contains(cid)) {
+                return;
+            }
+            blocks.receipts().notePinned(request.pin);
+            if (covered.contains(cid)) {
                 pins.beforeSync(cid).run();
                 request.result.complete(null);
             } else {

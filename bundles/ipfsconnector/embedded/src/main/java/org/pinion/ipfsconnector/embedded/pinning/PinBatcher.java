@@ -93,7 +93,7 @@ public final class PinBatcher implements AutoCloseable {
             sinceCommit = 0;
             Open full = open.getAndSet(null);
             if (full != null) {
-                full.batch.commit(sizes);
+                full.batch.commit(sizes.now());
             }
         }
     }

@@ -16,13 +16,16 @@ package org.pinion.ipfsconnector.embedded.pinning;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipfsconnector.embedded.blockstore.Blockstore;
 import org.pinion.ipfsconnector.embedded.blockstore.HeldBlocks;
@@ -45,7 +48,9 @@ import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.capacity.SizeLimit;
 import org.pinion.spi.capacity.SizeRecorder;
 import org.pinion.spi.informer.internal.InformerTicks;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.internal.CopyStore.Receipt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +108,23 @@ public final class Pinner {
         return new PinBatch(blocks, pins, provider, ticks, held -> newWalk(held, watch, () -> false));
     }
 
+    /** See {@link org.pinion.toolkit.internal.ReceiptPinning#pinReceived}. */
+    public Set<Cid> pinReceived(List<DerivedPin> received, Limits limits) {
+        PinBatch batch = newBatch();
+        Map<Receipt, CompletableFuture<Void>> results = new LinkedHashMap<>();
+        for (DerivedPin one : received) {
+            Receipt receipt = new Receipt(one.receipt(), one.pin().cid());
+            PinBatch.Request request = new PinBatch.Request(one.pin(), new CompletableFuture<>(), () -> {});
+            if (batch.addReceived(request, receipt, limits.guards())) {
+                results.put(receipt, request.result());
+            }
+        }
+        batch.commit(limits.sizes());
+        results.values().removeIf(result -> !result.isDone() || result.isCompletedExceptionally());
+        blocks.receipts().releasePinned(results.keySet());
+        return results.keySet().stream().map(Receipt::root).collect(Collectors.toSet());
+    }
+
     private PinWalk newWalk(HeldBlocks held, PinWalk.Watch how, BooleanSupplier cancelled) {
         return new PinWalk(blocks, network.exchange(), held, how, walks, cancelled);
     }
@@ -128,6 +150,9 @@ public final class Pinner {
             }
         } catch (InterruptedException stopped) {
             throw stopped(cid, stopped);
+        }
+        if (!result.isDone()) {
+            blocks.receipts().notePinned(pin);
         }
         if (isLocal && !result.isDone()) {
             pins.markLocal(cid, depth);

@@ -49,6 +49,7 @@ public final class PinsetChangeQueue {
     private final Logger log;
     private final Lane lane;
     private final Processor taker;
+    private final Runnable afterChanges;
     private final Runnable changesMissed;
     private final BooleanSupplier inBurst;
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
@@ -72,8 +73,20 @@ public final class PinsetChangeQueue {
         void take(Pin pin, boolean removed, long receipt);
     }
 
-    /** {@code changesMissed} is called when changes were dropped or failed, and must be looked up. */
-    public PinsetChangeQueue(Logger log, Lane lane, Processor taker, Runnable changesMissed, BooleanSupplier inBurst) {
+    /**
+     * Creates an empty queue.
+     *
+     * @param afterChanges called when the changes that have arrived together are processed
+     * @param changesMissed called when changes were dropped or failed, and must be looked up
+     */
+    public PinsetChangeQueue(
+            Logger log,
+            Lane lane,
+            Processor taker,
+            Runnable afterChanges,
+            Runnable changesMissed,
+            BooleanSupplier inBurst) {
+        this.afterChanges = afterChanges;
         this.inBurst = inBurst;
         this.log = log;
         this.lane = lane;
@@ -141,12 +154,16 @@ public final class PinsetChangeQueue {
     }
 
     private void takeAll() {
-        for (int left = waiting.get(); left > 0; left--) {
+        int count = waiting.get();
+        for (int left = count; left > 0; left--) {
             Change change = changes.poll();
             if (change == null) {
-                return; // counted but not yet added; its producer schedules the next run
+                break; // counted but not yet added; its producer schedules the next run
             }
             take(change);
+        }
+        if (count > 0) {
+            afterChanges.run();
         }
     }
 

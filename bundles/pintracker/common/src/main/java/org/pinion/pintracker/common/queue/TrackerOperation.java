@@ -28,7 +28,7 @@ public final class TrackerOperation {
     private volatile long sinceMillis;
     private int turns;
     private boolean recursive;
-    private long receipt;
+
     private @Nullable CompletableFuture<Void> work;
     private @Nullable OperationQueue queue;
     private long number;
@@ -83,15 +83,6 @@ public final class TrackerOperation {
 
     public void recursive(boolean started) {
         recursive = started;
-    }
-
-    /** The ID of the receipt that this pin replaces, or 0. Only for the tracker's lane. */
-    public long receipt() {
-        return receipt;
-    }
-
-    public void receipt(long id) {
-        receipt = id;
     }
 
     public int attempts() {

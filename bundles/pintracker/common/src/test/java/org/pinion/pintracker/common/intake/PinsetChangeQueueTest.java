@@ -35,6 +35,7 @@ class PinsetChangeQueueTest {
             LoggerFactory.getLogger("test"),
             executors.lane("test", 2),
             (pin, removed, receipt) -> take(pin, removed),
+            () -> {},
             () -> seen.add("missed"),
             () -> inBurst);
 
