@@ -101,11 +101,6 @@ record BucketTables(
         return quorum.get().checksConditions();
     }
 
-    /** Returns when this peer itself has the records of a majority. */
-    void catchUp() {
-        Waits.await(quorum.call(RecordQuorum::catchUp), TIMEOUT, "catching up with a majority");
-    }
-
     /** Returns when a majority has the records of this peer. */
     void replicate() {
         Waits.await(quorum.call(RecordQuorum::replicate), TIMEOUT, "writing to a majority");

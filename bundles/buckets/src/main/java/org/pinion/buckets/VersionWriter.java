@@ -204,7 +204,7 @@ final class VersionWriter {
             isRecorded = true;
             if (tables.commits().isBehind()) {
                 // The pin is derived from this peer's own records, which have to include the bucket's copies.
-                orAbandon(tables::catchUp);
+                orAbandon(tables.commits()::catchUp);
             }
         }
 

@@ -31,10 +31,8 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.CorruptDataException;
-import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.WriteBatch;
-import org.pinion.spi.part.Part;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.job.internal.Schedule;
 import org.pinion.toolkit.table.internal.ChangeLogs;
@@ -56,7 +54,7 @@ final class ClaimFollower {
     private final KindLedger ledger;
     private final ClaimTasks tasks;
     private final ChangeLogs logs;
-    private final Part<Datastore> store;
+
     /** Has a table's name, a slash and the key at which its scan goes on. */
     private final Schedule scans;
 
@@ -69,7 +67,7 @@ final class ClaimFollower {
     ClaimFollower(KindLedger ledger, ClaimTasks tasks) {
         this.ledger = ledger;
         this.tasks = tasks;
-        store = ledger.parts().of(Datastore.class);
+
         logs = new ChangeLogs(ledger.parts(), PLACE.with(ledger.name()));
         scans = new Schedule(ledger.parts(), SCANS.with(ledger.name()));
         ledger.records().sources().forEach(source -> sources.put(source.table().name(), source));
@@ -105,7 +103,7 @@ final class ClaimFollower {
 
     private boolean follow(Consumer<RuntimeException> failures) {
         ChangeLogs.Page page = logs.after(logs.saved(), true);
-        if (page == null || !TrashCharges.isCounted(store.get(), ledger.name())) {
+        if (page == null) {
             rescan();
             return true;
         }
@@ -146,6 +144,11 @@ final class ClaimFollower {
         });
     }
 
+    /** Runs a task while no change is being applied. */
+    void betweenChanges(Runnable task) {
+        lock.run(ledger.name(), task);
+    }
+
     private void preview(String key) {
         try {
             ledger.trash().update(ledger, ledger.records().read(key).claims());
@@ -175,7 +178,7 @@ final class ClaimFollower {
     void rescan() {
         ChangeLogs.Place end = logs.requireEnd();
         WriteBatch batch = ClaimTasks.newBatch();
-        TrashCharges.stageCounted(batch, ledger.name());
+
         scans.clear(batch);
         tasks.schedule().clear(batch);
         sources.keySet().forEach(table -> scans.add(batch, new Schedule.Entry(Instant.EPOCH, table + "/", 0)));

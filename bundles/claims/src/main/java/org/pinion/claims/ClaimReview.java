@@ -18,10 +18,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.pinion.common.Waits;
+import java.util.concurrent.atomic.AtomicLong;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.datastore.CorruptDataException;
 import org.pinion.spi.datastore.WriteBatch;
@@ -30,7 +31,7 @@ import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.records.RecordQuorum;
+import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimRecords;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.Next;
@@ -52,17 +53,17 @@ final class ClaimReview {
 
     private static final int ROWS_PER_TURN = 100;
     private static final int PAGE = 500;
-    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(30);
 
     private final KindLedger ledger;
     private final InstantSource clock;
     private final Commits commits;
     private final Part<PinOwners> pins;
-    private final Part<RecordQuorum> quorum;
+
     private final EndHorizon horizon;
     private final EndIndex index;
     private final ClaimExpiry expiry;
     private final Erasures erasures;
+    private final PrunedEnds pruned;
     private final ClaimTasks tasks;
     private final ClaimFollower follower;
 
@@ -75,12 +76,12 @@ final class ClaimReview {
         clock = ledger.executors().clock();
         commits = new Commits(parts);
         pins = parts.of(PinOwners.class);
-        quorum = parts.of(RecordQuorum.class);
 
         horizon = ledger.horizon();
         index = new EndIndex(parts, ledger.name(), ledger.records());
         expiry = new ClaimExpiry(ledger);
         erasures = new Erasures(parts, ledger.name());
+        pruned = new PrunedEnds(parts, ledger.name());
         tasks = new ClaimTasks(ledger, index, expiry);
         follower = new ClaimFollower(ledger, tasks);
         turn = follower.start();
@@ -89,6 +90,10 @@ final class ClaimReview {
 
     ClaimExpiry expiry() {
         return expiry;
+    }
+
+    PrunedEnds pruned() {
+        return pruned;
     }
 
     Erasures erasures() {
@@ -103,6 +108,23 @@ final class ClaimReview {
 
     void previewChanges() {
         follower.preview();
+    }
+
+    /**
+     * Counts a page of the ends that a user has had before a time, the latest first, and returns the time before which others are left, or 0.
+     * What the index lacks is counted when it is indexed. Any thread.
+     */
+    long countTrash(String user, long sinceMillis, long beforeMillis) {
+        AtomicLong rest = new AtomicLong();
+        follower.betweenChanges(() -> {
+            List<EndIndex.Entry> page =
+                    index.latest(user, sinceMillis, beforeMillis - 1).take(PAGE);
+            // A page must not end within a millisecond.
+            rest.set(page.size() < PAGE ? 0 : page.get(PAGE - 1).ended());
+            index.claims(index.latest(user, Math.max(sinceMillis, rest.get()), beforeMillis - 1))
+                    .forEach(claim -> ledger.trash().update(ledger, List.of(claim)));
+        });
+        return rest.get();
     }
 
     /** Schedules the review of pins. Any thread. */
@@ -156,7 +178,7 @@ final class ClaimReview {
     }
 
     private Cursor<EndIndex.Entry> oldEntries(Instant now) {
-        return index.latest(null, 0, horizon.oldestKept(now).toEpochMilli() - 1);
+        return index.latest(null, 0, ledger.oldestKept(now).toEpochMilli() - 1);
     }
 
     /** Does the tasks that are due, and returns whether there are more. */
@@ -196,18 +218,31 @@ final class ClaimReview {
         if (now == null) {
             return;
         }
-        Waits.await(quorum.call(RecordQuorum::catchUp), BARRIER_TIMEOUT, "catching up with a majority");
+        commits.catchUp();
         if (commits.isBehind() || !horizon.allowsPruning()) {
             return;
         }
-        CommitBatch batch = new CommitBatch(ledger.parts(), RecordCommit.Durability.MAJORITY);
+        Instant oldestKept = ledger.oldestKept(now);
+        Map<String, ClaimRecords.Group> ready = new LinkedHashMap<>();
         for (String key : keys) {
             ClaimRecords.Group group = records.read(key);
             if (tasks.isPrunable(group, now)
                     && ClaimTasks.pinsOf(group).stream().allMatch(pins.get()::review)) {
-                batch.add(commit -> records.prune(commit, key, now, horizon.oldestKept(now)));
+                ready.put(key, group);
             }
         }
+        CommitBatch batch = new CommitBatch(ledger.parts(), RecordCommit.Durability.MAJORITY);
+        if (ledger.needsContent()) {
+            ready.values().stream()
+                    .flatMap(group -> group.claims().stream())
+                    .filter(claim -> !claim.isLive()
+                            && claim.type() != Claim.Type.INTERNAL
+                            && claim.endedAt().isBefore(oldestKept))
+                    .map(Claim::endedAt)
+                    .max(Comparator.naturalOrder())
+                    .ifPresent(latest -> batch.add(commit -> pruned.add(commit, latest)));
+        }
+        ready.keySet().forEach(key -> batch.add(commit -> records.prune(commit, key, now, oldestKept)));
         batch.flush();
     }
 

@@ -133,7 +133,7 @@ final class ClaimTasks {
     /** Whether the claims of a key have rows to prune at a time. */
     boolean isPrunable(ClaimRecords.Group group, Instant now) {
         Instant due = group.pruneAt();
-        Instant oldestKept = horizon.oldestKept(now);
+        Instant oldestKept = ledger.oldestKept(now);
         return (due != null && !due.isAfter(now))
                 || group.claims().stream()
                         .anyMatch(claim -> !claim.isLive() && claim.endedAt().isBefore(oldestKept));

@@ -124,11 +124,6 @@ final class EndHorizon implements TrashReach {
         }
     }
 
-    /** Claims that ended before this time may be pruned. */
-    Instant oldestKept(Instant now) {
-        return now.minus(reach(Claims.MIN_RETENTION));
-    }
-
     /** False while a longer retention may be about to become known. */
     boolean allowsPruning() {
         TrashRetention own = trash.now();

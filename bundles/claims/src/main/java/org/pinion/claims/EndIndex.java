@@ -155,8 +155,10 @@ final class EndIndex {
         String digest = HexFormat.of().formatHex(Multihash.sha256(value).digest(), 0, DIGEST_BYTES);
         List<byte[]> keys = new ArrayList<>(
                 List.of(byTime.key(descending(entry.ended) + digest), byCid.key(entry.cid + "/" + digest)));
-        if (entry.listed) {
+        if (entry.listed || !entry.user.isEmpty()) {
             keys.add(byUser.key(entry.user + END_OF_TEXT + descending(entry.ended) + digest));
+        }
+        if (entry.listed) {
             keys.add(byLabel.key(ofLabel(entry.label, entry.user) + descending(entry.began) + digest));
         }
         return keys;

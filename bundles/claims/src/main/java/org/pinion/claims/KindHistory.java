@@ -123,6 +123,7 @@ record KindHistory(KindLedger ledger, UndoRules rules, EndIndex index, Erasures 
 
     /** The labels with ended claims come first. Restoring them begins new claims, which the second pass knows by those ends. */
     Cursor<Step> asOf(ClaimSelector labels, Instant time) {
+        ledger.pruned().requireHistoryAt(time);
         List<Supplier<Cursor<Step>>> passes = List.of(
                 () -> Cursors.present(
                         index.places(labels),

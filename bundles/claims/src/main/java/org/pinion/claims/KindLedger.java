@@ -31,15 +31,18 @@ import org.pinion.spi.owner.OwnerRestore;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
+import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.toolkit.claim.BackupRules;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.ClaimRecords;
+import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.RestoreCheck;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
@@ -56,11 +59,15 @@ final class KindLedger implements OwnerSource {
     /** Most writes are complete after this time, so that their pins need no second look. */
     private static final Duration DEBOUNCE = Duration.ofSeconds(1);
 
+    /** An end also stops a write that is still running, so it has to outlast the slowest one. */
+    private static final Duration SHORTEST_RETENTION = Duration.ofHours(2);
+
     private final ClaimKind kind;
     private final ClaimRecords records;
     private final Ledger ledger;
     private final Parts parts;
     private final Executors executors;
+    private final Part<RecordQuorum> quorum;
     private final List<TableRows<String>> tables = new ArrayList<>();
     private final Dormant<ClaimReview> review;
     private final Job job;
@@ -70,6 +77,7 @@ final class KindLedger implements OwnerSource {
         this.kind = kind;
         this.parts = parts;
         this.executors = executors;
+        quorum = parts.of(RecordQuorum.class);
         Optional<ClaimRecords> own = kind.records();
         records = own.isPresent() ? own.get() : StoredClaims.open(name(), parts);
         review = new Dormant<>(() -> new ClaimReview(this));
@@ -146,6 +154,26 @@ final class KindLedger implements OwnerSource {
         return ledger.horizon();
     }
 
+    /** Whether its ended claims are of no use without their content, unlike a request, which is only the wish for a pin. */
+    boolean needsContent() {
+        return kind.traits().hasCurrent() && !kind.traits().isPin();
+    }
+
+    /**
+     * Claims that ended before this time may be pruned. Under CRDT, a peer that returns can still bring a pin that lists one of them, which
+     * only its end removes again.
+     */
+    Instant oldestKept(Instant now) {
+        RecordQuorum records = quorum.now();
+        boolean goesWithContent = needsContent() && records != null && records.commitsPins();
+        return now.minus(horizon().reach(goesWithContent ? SHORTEST_RETENTION : Claims.MIN_RETENTION));
+    }
+
+    /** See {@link ClaimReview#countTrash}. */
+    long countTrash(String user, long sinceMillis, long beforeMillis) {
+        return hasRecords() ? review.get().countTrash(user, sinceMillis, beforeMillis) : 0;
+    }
+
     LedgerTrash trash() {
         return ledger.trash();
     }
@@ -168,6 +196,10 @@ final class KindLedger implements OwnerSource {
     KindHistory history() {
         return new KindHistory(
                 this, kind.undo().orElseThrow(), index(), review.get().erasures());
+    }
+
+    PrunedEnds pruned() {
+        return review.get().pruned();
     }
 
     Erasures erasures() {

@@ -55,7 +55,7 @@ final class Ledger implements Claims, UsageSource, TrashReach, EndedOwners {
     Ledger(Parts parts, Executors executors) {
         this.parts = parts;
         horizon = new Dormant<>(() -> new EndHorizon(parts, executors));
-        trash = new LedgerTrash(this, parts, executors.clock());
+        trash = new LedgerTrash(this, parts, executors);
     }
 
     LedgerTrash trash() {

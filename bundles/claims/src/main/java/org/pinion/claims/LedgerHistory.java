@@ -13,7 +13,6 @@
  */
 package org.pinion.claims;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -25,13 +24,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Cursors;
 import org.pinion.common.SortedMerge;
-import org.pinion.common.Waits;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.records.RecordQuorum;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.UndoRules;
@@ -42,7 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /** The ended claims of all kinds. Thread-safe. */
 final class LedgerHistory implements ClaimHistory {
-    private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(30);
+
     private static final int MAX_OF_ONE_LABEL = 100_000;
     private static final Comparator<Claim> LATEST_FIRST = Comparator.comparing(Claim::endedAt)
             .reversed()
@@ -93,16 +90,14 @@ final class LedgerHistory implements ClaimHistory {
 
     /** Returns why this peer may lack records, or null. */
     private @Nullable ClusterException catchUp() {
+        Commits commits = new Commits(parts);
         try {
-            Waits.await(
-                    parts.of(RecordQuorum.class).call(RecordQuorum::catchUp),
-                    BARRIER_TIMEOUT,
-                    "catching up with a majority");
+            commits.catchUp();
         } catch (ClusterException e) {
             LOG.debug("the ended claims of this peer may be outdated: {}", e.getMessage());
             return e;
         }
-        return new Commits(parts).isBehind()
+        return commits.isBehind()
                 ? new ClusterException(
                         ErrorCode.UNAVAILABLE, "this peer lacks recent records; try again, or use another peer")
                 : null;

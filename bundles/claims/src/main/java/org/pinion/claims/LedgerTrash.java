@@ -16,6 +16,7 @@ package org.pinion.claims;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.claim.Claim;
@@ -51,9 +55,11 @@ final class LedgerTrash implements UserTrash {
     private static final Duration MAX_CLOCK_LEAD = Duration.ofDays(1);
 
     private static final int MAX_KEEPERS = 1_000;
+    private static final Duration MAX_COUNTING = Duration.ofSeconds(20);
 
     private final Ledger ledger;
     private final Parts parts;
+    private final Executors executors;
     private final InstantSource clock;
     private final Dormant<TrashCharges> charges;
 
@@ -72,10 +78,11 @@ final class LedgerTrash implements UserTrash {
         }
     }
 
-    LedgerTrash(Ledger ledger, Parts parts, InstantSource clock) {
+    LedgerTrash(Ledger ledger, Parts parts, Executors executors) {
         this.ledger = ledger;
         this.parts = parts;
-        this.clock = clock;
+        this.executors = executors;
+        clock = executors.clock();
         charges = new Dormant<>(() -> new TrashCharges(parts));
     }
 
@@ -98,7 +105,8 @@ final class LedgerTrash implements UserTrash {
     /** Applies the current state of some claims. It is safe to repeat. */
     void update(KindLedger kind, List<Claim> claims) {
         for (Claim claim : claims) {
-            if (!claim.user().isEmpty()) {
+            if (!claim.user().isEmpty()
+                    && charges.get().uncountedBefore(claim.user(), kind.name()).isPresent()) {
                 kind.rules().undo().ifPresent(rules -> update(kind, rules, claim));
             }
         }
@@ -178,6 +186,7 @@ final class LedgerTrash implements UserTrash {
 
     @Override
     public long bytesOf(String user) {
+        count(user);
         kinds().forEach(KindLedger::previewChanges);
         return charges.get().bytesOf(user);
     }
@@ -186,7 +195,38 @@ final class LedgerTrash implements UserTrash {
     public long currentBytesOf(String user) {
         var unused = catchUp();
         expire();
+        count(user);
         return charges.get().bytesOf(user);
+    }
+
+    /** Begins to count the trash of a user at the first question. Nobody asks about most users, whose deletions are cheaper for that. */
+    private void count(String user) {
+        long began = executors.nanoTime();
+        for (KindLedger kind : unfinishedKinds(user)) {
+            for (long before = charges.get().uncountedBefore(user, kind.name()).orElseThrow(); before > 0; ) {
+                if (executors.nanoTime() - began > MAX_COUNTING.toNanos()) {
+                    throw new ClusterException(
+                            ErrorCode.UNAVAILABLE, "this peer is still counting the trash of " + user + "; try again");
+                }
+                before = kind.countTrash(user, oldestMillis(), before);
+                charges.get().setUncountedBefore(user, kind.name(), before);
+            }
+        }
+    }
+
+    /** All kinds begin before one counts, because a live claim of any kind removes a charge. */
+    private List<KindLedger> unfinishedKinds(String user) {
+        List<KindLedger> unfinished = new ArrayList<>();
+        for (KindLedger kind : kinds()) {
+            OptionalLong before = charges.get().uncountedBefore(user, kind.name());
+            if (before.isEmpty()) {
+                charges.get().setUncountedBefore(user, kind.name(), Long.MAX_VALUE);
+            }
+            if (before.orElse(Long.MAX_VALUE) > 0 && kind.isReadable()) {
+                unfinished.add(kind);
+            }
+        }
+        return unfinished;
     }
 
     /** Returns the indexes of the kinds that are in use. */
@@ -250,6 +290,7 @@ final class LedgerTrash implements UserTrash {
         if (selection == null) {
             // What is left has no label, such as the parts of an aborted upload.
             var unused = indexes();
+            count(user);
             charges.get().of(user).forEach(charge -> {
                 marks.add(commit -> ledger.require(charge.kind()).erasures().add(commit, charge.mark()));
                 release.accept(charge.cid());

@@ -16,6 +16,7 @@ package org.pinion.claims;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /**
- * This peer's count of the bytes that each user has in the trash. Content counts once for a user, by the claim that ended last. Thread-safe;
+ * This peer's count of the bytes that users have in the trash. Content counts once for a user, by the claim that ended last. Thread-safe;
  * blocks on the disk.
  *
  * @spec bundles/claims/README.md "A user's trash"
@@ -65,12 +66,12 @@ final class TrashCharges {
             ColumnCodec.LONG,
             "the bytes in a user's trash");
 
-    private static final Column<String, byte[]> COUNTED = Column.derived(
+    private static final Column<String, Long> UNCOUNTED = Column.derived(
             Space.META,
-            "ledger/trash/k/",
-            ColumnCodec.TEXT.describedAs("kind"),
-            ColumnCodec.EMPTY,
-            "a scan has been started that counts all ended claims of a kind");
+            "ledger/trash/u/",
+            ColumnCodec.TEXT.describedAs("user, 0, kind"),
+            ColumnCodec.LONG,
+            "the users whose trash is counted, with the time before which their ends are still to be added");
 
     /**
      * An ended claim that counts.
@@ -86,13 +87,14 @@ final class TrashCharges {
         store = parts.of(Datastore.class);
     }
 
-    /** Whether all ended claims of a kind count, or will after the running scan. */
-    static boolean isCounted(Datastore disk, String kind) {
-        return COUNTED.contains(disk, kind);
+    /** The time before which a user's ends of a kind are still to be added, or 0 if none is; empty if they are not counted at all. */
+    OptionalLong uncountedBefore(String user, String kind) {
+        Long millis = UNCOUNTED.get(store.get(), user + "\0" + kind);
+        return millis == null ? OptionalLong.empty() : OptionalLong.of(millis);
     }
 
-    static void stageCounted(WriteBatch batch, String kind) {
-        batch.mark(COUNTED, kind);
+    void setUncountedBefore(String user, String kind, long millis) {
+        store.get().write(ClaimTasks.newBatch().put(UNCOUNTED, user + "\0" + kind, millis), Datastore.Durability.LATER);
     }
 
     long bytesOf(String user) {

@@ -28,6 +28,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.datastore.Column;
 import org.pinion.spi.datastore.ColumnCodec;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.owner.OwnerMarks;
 
 /** Keys of the secondary indexes. At most 256 bytes of a name, key or value are in one, and 00 is written there as 00 ff. */
 final class IndexRows {
@@ -50,7 +51,7 @@ final class IndexRows {
             "m",
             ColumnCodec.BYTES.describedAs("key, 00 00, value, 00 00, CID"),
             ColumnCodec.EMPTY,
-            "pins with metadata");
+            "pins with metadata, except for the marks of their owners");
 
     private static final Column<byte[], byte[]> NAMES = Column.derived(
             Space.INDEX, "n", ColumnCodec.BYTES.describedAs("name, 00 00, CID"), ColumnCodec.EMPTY, "pins with a name");
@@ -84,7 +85,7 @@ final class IndexRows {
         }
         for (Map.Entry<String, String> entry : pin.options().metadata().entrySet()) {
             byte[] row = ByteArrays.concat(metadata(entry.getKey(), entry.getValue()), cid);
-            if (!contains(rows, row)) {
+            if (isIndexed(entry.getKey()) && !contains(rows, row)) {
                 rows.add(row);
             }
         }
@@ -92,6 +93,11 @@ final class IndexRows {
             rows.add(ByteArrays.concat(type(pin.type()), cid));
         }
         return rows;
+    }
+
+    /** The marks of the owners would add two rows to most pins, and the owners' own records already find their pins. */
+    static boolean isIndexed(String metadataKey) {
+        return !OwnerMarks.isMark(metadataKey);
     }
 
     /** Whether a key is one of those. */

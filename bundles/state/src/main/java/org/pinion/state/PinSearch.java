@@ -104,7 +104,9 @@ final class PinSearch {
             leads.add(Lead.ordered(IndexRows.name(name)));
         }
         for (Map.Entry<String, String> entry : query.metadata().entrySet()) {
-            leads.add(Lead.ordered(IndexRows.metadata(entry.getKey(), entry.getValue())));
+            if (IndexRows.isIndexed(entry.getKey())) {
+                leads.add(Lead.ordered(IndexRows.metadata(entry.getKey(), entry.getValue())));
+            }
         }
         Set<PinType> types = query.types();
         if (types.size() == 1 && !types.contains(PinType.DATA)) {

@@ -117,6 +117,32 @@ class LongRetentionTest {
     }
 
     @Test
+    void underRaftTheEndOfAnObjectGoesWithItsContentAndNoRestoreReachesBeyondIt() {
+        start(SimulatedCluster.Mode.RAFT, 1);
+        loseOneOfEachKind();
+        cluster.skip(Duration.ofHours(23));
+        cluster.run(Duration.ofMinutes(10));
+        assertThat(buckets.trash(0)).contains("photos/key");
+
+        cluster.skip(Duration.ofHours(1));
+        cluster.run(Duration.ofMinutes(10));
+
+        assertThat(cluster.peer(0).get(ClusterRecords.class).tables())
+                .doesNotContain("bucket-ends")
+                .contains("request-ends");
+        assertThat(buckets.localRows(0, "claims/object/")).containsExactly("claims/object/place");
+        operator().lines("SetPolicy", "key=" + RETENTION, "value=100h");
+        cluster.settle();
+        assertThat(BucketCluster.restore(operator(), "pin=photos", "as-of=" + beforeTheLoss))
+                .singleElement()
+                .asString()
+                .contains("has left the trash; choose a later time");
+        assertThat(buckets.read(0, "key")).isEqualTo(2);
+        assertThat(BucketCluster.restore(operator(), "pin=photos", "as-of=" + beforeTheLoss.plusSeconds(3600)))
+                .noneMatch(line -> line.contains("choose a later time"));
+    }
+
+    @Test
     @Tag("slow")
     void theLongestRetentionCountsWhileItsMemberIsOffline() {
         start(SimulatedCluster.Mode.CRDT, 3);

@@ -130,7 +130,7 @@ class LedgerTest extends NotesFixture {
         operator().lines("TrashEmpty", "pin=a");
         operator().lines("TrashEmpty");
 
-        cluster.skip(Duration.ofDays(29));
+        cluster.skip(mode == SimulatedCluster.Mode.RAFT ? Duration.ofHours(23) : Duration.ofDays(29));
         cluster.run(Duration.ofMinutes(5));
         assertThat(records("claim-ends")).hasSize(3);
         assertThat(records("claim-erasures")).isNotEmpty();

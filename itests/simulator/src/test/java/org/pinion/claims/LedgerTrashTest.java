@@ -31,6 +31,7 @@ class LedgerTrashTest extends NotesFixture {
     void endingManyClaimsOfOneContentReadsAFewRowsForEach() {
         start(SimulatedCluster.Mode.CRDT);
         IntStream.range(0, COPIES).forEach(copy -> write("copy-" + copy, 1));
+        assertThat(cluster.peer(1).get(UserTrash.class).bytesOf("ada")).isZero();
         AtomicLong rows = new AtomicLong();
         cluster.peer(1).onScannedRow = row -> rows.addAndGet(isCountingTrash() ? 1 : 0);
 

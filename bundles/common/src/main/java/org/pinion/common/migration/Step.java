@@ -26,7 +26,8 @@ enum Step {
     INDEX_TRASH("indexing the trash"),
     ADD_DOTS_TO_RECORD_LOG("converting the change log of the cluster records"),
     CONVERT_MEMBER_LIST("converting the list of members"),
-    UPGRADE_RECORDS("converting the cluster records");
+    UPGRADE_RECORDS("converting the cluster records"),
+    DELETE_UNUSED_INDEXES("deleting the indexes that nothing reads");
 
     /** The numbers below it were the formats of 0.4.0 and earlier releases. */
     static final int FIRST = 7;
@@ -55,6 +56,7 @@ enum Step {
             case ADD_DOTS_TO_RECORD_LOG -> RecordLogDots.add(rows);
             case CONVERT_MEMBER_LIST -> MemberIds.convert(rows);
             case UPGRADE_RECORDS -> RecordUpgrades.upgradeStored(rows);
+            case DELETE_UNUSED_INDEXES -> UnusedRows.deleteIndexes(rows);
         }
     }
 }

@@ -13,10 +13,14 @@
  */
 package org.pinion.common.migration;
 
+import java.nio.charset.StandardCharsets;
 import org.pinion.spi.datastore.Space;
+import org.pinion.spi.owner.OwnerMarks;
 
 /** Deletes the rows that 0.4.0 or an earlier release wrote, and that nothing reads any more. */
 final class UnusedRows {
+    private static final String METADATA_INDEX = "m";
+
     private UnusedRows() {}
 
     static void delete(Rewriter rows) {
@@ -27,5 +31,18 @@ final class UnusedRows {
                 .deleteAll(Space.META, "requests/e")
                 .deleteAll(Space.META, "requests/r")
                 .deleteAll(Space.META, "requests/lreview");
+    }
+
+    /** The index of the owners' marks, and the counts of all users' trash. A count begins again when it is asked for. */
+    static void deleteIndexes(Rewriter rows) {
+        // Without its place the ledger scans the objects' ends, and indexes discarded parts by their users, from which
+        // it counts.
+        rows.batch().deleteAll(Space.META, "ledger/trash/").delete(Space.META, Rewriter.key("claims/object/place"));
+        rows.forEach(Space.INDEX, METADATA_INDEX + "pinion.", row -> {
+            String key = new String(row.key(), StandardCharsets.ISO_8859_1);
+            if (OwnerMarks.isMark(key.substring(METADATA_INDEX.length(), key.indexOf("\0\0")))) {
+                rows.batch().delete(Space.INDEX, row.key());
+            }
+        });
     }
 }

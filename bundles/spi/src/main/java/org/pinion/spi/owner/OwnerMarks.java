@@ -102,7 +102,8 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
                                 owner.kind().equals(kind) || owner.kind().equals(LINK));
     }
 
-    private static boolean isMark(String key) {
+    /** Whether a key of the metadata is one of the marks. */
+    public static boolean isMark(String key) {
         return key.startsWith(REQUESTS) || key.startsWith(OWNERS) || key.equals(NO_OPERATOR);
     }
 

@@ -19,7 +19,8 @@ import org.pinion.ipld.multiformats.Cid;
 
 /** What each user has in the trash, by the ended claims. It authorizes nobody. Any thread; blocks. */
 public interface UserTrash {
-    /** The bytes of one copy, by this peer's records. It reads a counter and the latest changes, and waits for no other peer. */
+    /** The bytes of one copy, by this peer's records. It reads a counter and the latest changes, and waits for no other peer. The first call
+     * for a user counts what is there already. */
     long bytesOf(String user);
 
     /** As {@link #bytesOf}, after catching up with a majority if one responds. */

@@ -36,10 +36,12 @@ public final class Commits {
     private static final Duration BRIEF_WAIT = Duration.ofSeconds(5);
 
     private final Part<RecordCommits> service;
+    private final Part<RecordQuorum> quorum;
 
     /** Works until the parts are closed. */
     public Commits(Parts parts) {
         service = parts.of(RecordCommits.class);
+        quorum = parts.of(RecordQuorum.class);
     }
 
     /** An empty commit. */
@@ -58,10 +60,15 @@ public final class Commits {
         return () -> Waits.await(passed, TableRows.TIMEOUT, "reading from a majority");
     }
 
+    /** Blocks for up to 30 s until this peer itself has what a majority has acknowledged, and fails if it does not. */
+    public void catchUp() {
+        Waits.await(quorum.call(RecordQuorum::catchUp), TableRows.TIMEOUT, "catching up with a majority");
+    }
+
     /** Blocks for up to 5 s until this peer has what a majority has acknowledged. It is for work that has to go on without a majority, so it never fails. */
     public void catchUpIfPossible() {
-        if (service.now() instanceof RecordQuorum quorum) {
-            var unused = Waits.pause(BRIEF_WAIT, quorum.catchUp().toCompletableFuture());
+        if (service.now() instanceof RecordQuorum current) {
+            var unused = Waits.pause(BRIEF_WAIT, current.catchUp().toCompletableFuture());
         }
     }
 

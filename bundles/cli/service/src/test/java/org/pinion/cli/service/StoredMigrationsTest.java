@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -93,6 +94,26 @@ class StoredMigrationsTest {
             assertThat(Migrations.formatOf(stored, archive)).isLessThan(Migrations.LAST);
             migrate(stored);
             assertThat(rows(stored)).as("after the kill").isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void theIndexOfTheOwnersMarksIsDeleted(@TempDir Path folder) {
+        try (OpenDatastore store = open("mvstore", folder)) {
+            List<String> kept = List.of("mpinion.claimed.by\0\0ada\0\0cid", "mpinion.other\0\0a\0\0cid");
+            WriteBatch batch = new WriteBatch();
+            Stream.concat(
+                            kept.stream(),
+                            Stream.of("mpinion.claimed\0\0name\0\0cid", "mpinion.owners\0\0object:1\0\0cid"))
+                    .forEach(key -> batch.put(Space.INDEX, key.getBytes(StandardCharsets.US_ASCII), new byte[0]));
+            store.write(batch, Datastore.Durability.SYNC);
+
+            migrate(store);
+
+            assertThat(store.scan(Space.INDEX, new byte[0], null)
+                            .map(row -> new String(row.key(), StandardCharsets.US_ASCII))
+                            .take(10))
+                    .isEqualTo(kept);
         }
     }
 

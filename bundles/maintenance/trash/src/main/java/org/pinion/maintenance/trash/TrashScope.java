@@ -201,7 +201,7 @@ record TrashScope(
         return cluster.longestRetention().toMillis();
     }
 
-    /** How far back the ledger has the ends of claims. */
+    /** How far back the ledger has the ends of claims, at most. */
     Duration historyLength() {
         return span(Collections.max(List.of(cluster.longestRetention(), Claims.MIN_RETENTION)));
     }

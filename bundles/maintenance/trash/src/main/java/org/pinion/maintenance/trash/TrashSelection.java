@@ -287,8 +287,8 @@ record TrashSelection(TrashScope scope, PinState state, Function<String, Cid> pa
             throw new ClusterException(
                     ErrorCode.NOT_FOUND,
                     "\"" + argument
-                            + "\" is no bucket, key, prefix or name with versions that has had content in the last "
-                            + scope.historyLength().toDays() + " days" + scope.doubts()
+                            + "\" is no bucket, key, prefix or name with versions that the cluster has a record of"
+                            + scope.doubts()
                             + "; \"trash ls\" lists what was deleted");
         }
         requireOnePlace(argument, all);
