@@ -233,10 +233,11 @@ final class BucketSession implements OpenBucket {
 
     private void checkWrite(View records, String key, Precondition condition) {
         rights.requireKey(key, Role.ADD, "writing an object");
+        var unused = KeyCodec.check(key);
         if (!condition.equals(Precondition.NONE)) {
             requireConditions("If-Match or If-None-Match for a write");
+            checkCondition(records.reader().object(records.row(), key), condition);
         }
-        checkCondition(records.reader().object(records.row(), key), condition);
     }
 
     private void requireConditions(String what) {

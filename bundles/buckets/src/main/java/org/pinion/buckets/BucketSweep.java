@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.pinion.buckets.api.Bucket;
 import org.pinion.common.Backoff;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
@@ -36,10 +37,12 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.SingleRow;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.internal.PinChanges;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
@@ -85,6 +88,7 @@ final class BucketSweep {
     private final InstantSource clock;
     private final Part<Datastore> store;
     private final Part<Claims> claims;
+    private final Part<PinState> state;
     private final Job job;
     private WriteBatch batch = newBatch();
 
@@ -97,6 +101,7 @@ final class BucketSweep {
         logs = new ChangeLogs(parts, PLACE);
         store = parts.of(Datastore.class);
         claims = parts.of(Claims.class);
+        state = parts.of(PinState.class);
         job = Job.define("buckets.sweep", JobScope.ONE_PEER_PER_KEY, parts, commits.executors())
                 .needs(tables.keys().storage(), parts.of(PinOwners.class), store, parts.of(PinChanges.class))
                 .debounce(DEBOUNCE)
@@ -273,6 +278,19 @@ final class BucketSweep {
         return keys.stream().skip(PAGE).findFirst().map(next -> table + "/" + next);
     }
 
+    /** Most changes of a bucket leave its copies as they are, and otherwise the peer that is responsible has usually adjusted the pin. */
+    private boolean hasCopiesOfItsBucket(ObjectVersion entry) {
+        Bucket bucket =
+                tables.buckets().get(entry.bucket()).map(BucketRow::bucket).orElse(null);
+        return bucket != null
+                && state.get()
+                        .get(entry.cid())
+                        .filter(pin -> OwnerMarks.isOwnedOnlyBy(pin, ObjectRecords.KIND)
+                                && pin.options().replicationMin() == bucket.minCopies()
+                                && pin.options().replicationMax() == bucket.maxCopies())
+                        .isPresent();
+    }
+
     private Optional<String> readSpace(SweepTask scan, Set<SweepTask> found) {
         List<Map.Entry<String, ObjectVersion>> rows =
                 tables.keys().entries(scan.head() + "/", scan.key()).take(PAGE + 1);
@@ -280,7 +298,7 @@ final class BucketSweep {
         rows.stream().limit(PAGE).map(Map.Entry::getValue).forEach(entry -> {
             if (entry.isUpload()) {
                 found.add(SweepTask.ofSpace(BucketRow.partsOf(entry.object().upload())));
-            } else if (entry.hasPin()) {
+            } else if (entry.hasPin() && !hasCopiesOfItsBucket(entry)) {
                 pins.add(entry.cid());
             }
         });

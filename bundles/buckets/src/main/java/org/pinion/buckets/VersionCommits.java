@@ -74,9 +74,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
             List<ObjectVersion> consumed) {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             BucketReader reader = attempt == 0 ? barrier : tables.barrier();
-            List<ObjectVersion> versions = reader.versions(entry.slot());
-            check.accept(reader, versions.stream().filter(reader::isLive).findFirst());
-            if (replacing(reader, entry, isConditional, versions, consumed)
+            if (replacing(reader, entry, isConditional, check, consumed)
                             .commit()
                             .commit(Durability.MAJORITY)
                     != Outcome.REJECTED) {
@@ -93,16 +91,14 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
             BiConsumer<BucketReader, Optional<ObjectVersion>> check,
             DerivedPin pin,
             boolean isInTrash) {
-        List<ObjectVersion> versions = reader.versions(entry.slot());
-        check.accept(reader, versions.stream().filter(reader::isLive).findFirst());
-        Replacement next = replacing(reader, entry, entry.isObject(), versions, List.of());
+        Replacement next = replacing(reader, entry, entry.isObject(), check, List.of());
         if (!pins.addFirst(next.commit(), next.placed(), pin, reader)) {
             return false;
         }
         if (!isInTrash) {
             pins.quietOwner(next.commit(), next.placed(), reader);
         }
-        if (next.ended().size() == versions.size()) {
+        if (!next.hidesOthers()) {
             pins.quietVersion(next.commit(), next.placed(), reader);
         }
         next.ended().forEach(ended -> pins.addRemoval(next.commit(), reader, ended));
@@ -110,14 +106,16 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
     }
 
     /** A commit that begins one version and ends others. */
-    private record Replacement(Commit commit, ObjectVersion placed, List<ObjectVersion> ended) {}
+    private record Replacement(Commit commit, ObjectVersion placed, List<ObjectVersion> ended, boolean hidesOthers) {}
 
     private Replacement replacing(
             BucketReader reader,
             ObjectVersion entry,
             boolean isConditional,
-            List<ObjectVersion> versions,
+            BiConsumer<BucketReader, Optional<ObjectVersion>> check,
             List<ObjectVersion> consumed) {
+        List<ObjectVersion> versions = reader.versions(entry.slot());
+        check.accept(reader, versions.stream().filter(reader::isLive).findFirst());
         ObjectVersion newest = versions.isEmpty() ? null : versions.get(0);
         ObjectVersion placed = entry.committedAt(executors.clock().millis(), newest);
         Commit commit = addBeginning(tables.commits().begin(), placed);
@@ -131,7 +129,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
                     addEnd(commit, reader, ending, endOf(ending, reasonOf(ending, entry), placed.began()));
                     ended.add(ending);
                 });
-        return new Replacement(commit, placed, ended);
+        return new Replacement(commit, placed, ended, ended.size() < versions.size());
     }
 
     /** The bytes of a part live on in its object, unless another part with its number has discarded them. */

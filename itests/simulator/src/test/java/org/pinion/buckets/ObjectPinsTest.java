@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.buckets.BucketCluster.ADA;
 import static org.pinion.buckets.BucketCluster.BUCKET;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,6 +135,35 @@ class ObjectPinsTest {
         collectGarbage();
         BucketCluster.restore(cluster.peer(2).operator(), "pin=photos/a");
         assertThat(buckets.read(0, "a")).isEqualTo(1);
+    }
+
+    @Test
+    void anExpiryIsOneEntry() {
+        buckets.open(0).setLifecycle(List.of(LifecycleTest.afterDays("a", 1)));
+        buckets.upload(0, "a", 1);
+        cluster.run(IDLE.multipliedBy(2));
+        buckets.setClocksAhead(Duration.ofDays(3));
+
+        assertThat(entriesOf(() -> cluster.run(IDLE.multipliedBy(2)))).isEqualTo(1);
+
+        assertThat(buckets.pins()).doesNotContain(FIRST);
+    }
+
+    @Test
+    void aChangeOfABucketThatKeepsItsCopiesHasNoPinReviewed() {
+        List<String> tasks = new ArrayList<>();
+        cluster.peers.forEach(peer -> peer.afterDiskWrite = batch -> batch.changes().stream()
+                .map(row -> new String(row.key(), StandardCharsets.UTF_8))
+                .filter(key -> key.startsWith("claims/object/due/"))
+                .forEach(tasks::add));
+
+        buckets.open(0).setCors(List.of());
+        cluster.run(IDLE.multipliedBy(2));
+        assertThat(tasks).isEmpty();
+
+        buckets.open(0).setCopies(3, 3);
+        cluster.run(IDLE.multipliedBy(2));
+        assertThat(tasks).isNotEmpty();
     }
 
     @Test
