@@ -74,7 +74,9 @@ final class S3Report {
                 S3Rows.row("PUTs", "4kB", 32),
                 S3Rows.row("PUTs", "4kB", 1),
                 S3Rows.row("GETs", "4kB", 32),
-                S3Rows.row("DELETEs", "4kB", 32))) {
+                S3Rows.row("DELETEs", "4kB", 32),
+                S3Rows.PAGES,
+                S3Rows.EMPTIED)) {
             double fastest = Math.min(seconds(S3Bench.MINIO, row), seconds(S3Bench.SEAWEEDFS, row));
             ratios.put(row + ", against the faster of MinIO and SeaweedFS", store -> fastest / seconds(store, row));
         }

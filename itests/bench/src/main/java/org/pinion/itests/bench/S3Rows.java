@@ -33,8 +33,13 @@ final class S3Rows {
     static final String LARGE_PUT = "PUT of " + MEGABYTES + " MB";
     static final String PARTS = LARGE_PUT + " in parts";
 
+    static final String PAGES = "pages of 1,000 keys";
+    static final int EMPTIED_KEYS = Integer.getInteger("s3.emptied", 10_000);
+    static final String EMPTIED =
+            String.format(Locale.ROOT, "listings of a prefix whose %,d keys were just deleted", EMPTIED_KEYS);
+
     private static final List<String> ROWS =
-            ContentOptions.choice("s3.rows", List.of("put", "get", "list", "delete", "large", "parts"));
+            ContentOptions.choice("s3.rows", List.of("put", "get", "list", "delete", "emptied", "large", "parts"));
     private static final List<String> SIZES = ContentOptions.choice("s3.sizes", List.of("1kB", "4kB", "1MB"));
     private static final int WARM_UP_SECONDS = Integer.getInteger("s3.warmup", 60);
     private static final int ROUNDS = Integer.getInteger("s3.rounds", 1);
@@ -44,6 +49,7 @@ final class S3Rows {
 
     static final String BUCKET = "bench";
     private static final int CLIENTS = 32;
+    private static final int TINY_BYTES = 512;
     private static final int PAGE_KEYS = 1000;
     private static final int LISTINGS = 9;
     private static final Duration SETTLING = Duration.ofSeconds(20);
@@ -89,6 +95,9 @@ final class S3Rows {
             for (int round = 0; round < ROUNDS; round++) {
                 measureSmall(load);
                 measureLarge(load, round);
+            }
+            if (ROWS.contains("emptied")) {
+                measureEmptied(load);
             }
         }
         Map<String, Result> medians = new LinkedHashMap<>();
@@ -144,7 +153,7 @@ final class S3Rows {
         SmallObjects small = of("4kB");
         if (ROWS.contains("list")) {
             small.fillTo(CLIENTS, PAGE_KEYS + 1);
-            time("pages of 1,000 keys", () -> {
+            time(PAGES, () -> {
                 for (int i = 0; i < LISTINGS; i++) {
                     load.page(small.firstKey());
                 }
@@ -155,6 +164,31 @@ final class S3Rows {
             small.fillTo(CLIENTS, 4 * CLIENTS);
             time(row("DELETEs", "4kB", 1), UNPINNING, () -> small.delete(1, SECONDS / 4, small.count() / 4));
             time(row("DELETEs", "4kB", CLIENTS), UNPINNING, () -> small.delete(CLIENTS, SECONDS, small.count() - 1));
+        }
+    }
+
+    /** Only Pinion can restore the keys, which are then read back. */
+    private void measureEmptied(S3Load load) throws Exception {
+        SmallObjects tiny = new SmallObjects(store, BUCKET, TINY_BYTES);
+        tiny.fillTo(CLIENTS, EMPTIED_KEYS);
+        Thread.sleep(2 * UNPINNING.toMillis());
+        tiny.delete(CLIENTS, Double.POSITIVE_INFINITY, EMPTIED_KEYS);
+        time(EMPTIED, () -> {
+            for (int i = 0; i < 10 * LISTINGS; i++) {
+                load.list(TINY_BYTES + "/", 0);
+            }
+            return 10 * LISTINGS;
+        });
+        if (store instanceof PinionStore pinion) {
+            time("those keys restored from the trash", () -> {
+                pinion.peer(0)
+                        .ctlWithin(Duration.ofHours(1), "trash", "restore", BUCKET + "/" + TINY_BYTES + "/")
+                        .expectSuccess();
+                return EMPTIED_KEYS;
+            });
+            load.list(TINY_BYTES + "/", EMPTIED_KEYS);
+            tiny.countAsRestored();
+            tiny.get(CLIENTS, SECONDS);
         }
     }
 

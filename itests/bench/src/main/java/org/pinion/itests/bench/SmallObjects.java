@@ -91,6 +91,10 @@ final class SmallObjects {
         return done;
     }
 
+    void countAsRestored() {
+        deleted = 0;
+    }
+
     int count() {
         return written - deleted;
     }
