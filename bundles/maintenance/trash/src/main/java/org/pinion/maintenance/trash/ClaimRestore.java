@@ -34,7 +34,7 @@ import org.pinion.toolkit.internal.ClaimHistory;
 /** Finds the content for the steps that the ledger has chosen, and has it take them. For one thread at a time; blocks. */
 final class ClaimRestore {
     /** Each waits for its copies and for a majority, so they share their commits. */
-    static final int AT_ONCE = 16;
+    static final int AT_ONCE = 64;
 
     private static final Set<ErrorCode> OUTAGES = Set.of(ErrorCode.UNAVAILABLE, ErrorCode.TIMEOUT);
     /** Longer than a write waits for its copies. */
