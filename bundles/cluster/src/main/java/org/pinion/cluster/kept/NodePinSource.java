@@ -44,6 +44,7 @@ import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.state.internal.RemovedPins;
 import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.toolkit.internal.KeptTally;
+import org.pinion.toolkit.internal.TrashAnchor;
 
 /** Reports the pins of the IPFS node that are not in the pin set, and that neither the trash nor a deferred unpin explains. Any thread. */
 final class NodePinSource implements KeptBytesSource {
@@ -80,7 +81,9 @@ final class NodePinSource implements KeptBytesSource {
         Map<Cause, Group> groups = new EnumMap<>(Cause.class);
         KeptTally rest = newTally();
         rest.scan(node.pins(EnumSet.of(IpfsPinStatus.RECURSIVE, IpfsPinStatus.DIRECT)), held -> {
-            Cause cause = pins.contains(held.cid()) ? null : causeOf(held.cid());
+            // After a restore, the anchor of the content stays until the tracker's next sync.
+            Cid content = TrashAnchor.rootOf(held.cid()).orElse(held.cid());
+            Cause cause = pins.contains(content) ? null : causeOf(held.cid());
             if (cause != null) {
                 PinMode mode = held.status() == IpfsPinStatus.DIRECT ? PinMode.DIRECT : PinMode.RECURSIVE;
                 Pin pin = Pin.of(held.cid(), PinOptions.builder().mode(mode).build());

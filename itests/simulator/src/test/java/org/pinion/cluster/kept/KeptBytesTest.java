@@ -38,6 +38,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.internal.ClusterHealth;
 import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.toolkit.internal.KeptTally;
+import org.pinion.toolkit.internal.TrashAnchor;
 
 /** Each kind of kept content is listed, and what its row advises ends it. */
 class KeptBytesTest {
@@ -156,6 +157,19 @@ class KeptBytesTest {
         c.node.failure = "";
         SimulatedCluster.drain(a.get(PinStatuses.class).recoverAll());
         cluster.settle();
+        assertThat(kept()).isEmpty();
+    }
+
+    @Test
+    void theAnchorOfContentThatIsPinnedAgainIsNotListed() {
+        startWithACopyOnB("24h");
+        unpin();
+        pinOn(c);
+
+        a.write(a.pin(CID).orElseThrow().withAllocations(List.of(b.id, c.id)));
+        cluster.run(Duration.ofSeconds(1));
+
+        assertThat(b.node.pins).containsKey(TrashAnchor.of(CID).cid());
         assertThat(kept()).isEmpty();
     }
 
