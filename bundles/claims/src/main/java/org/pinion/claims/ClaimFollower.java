@@ -67,7 +67,6 @@ final class ClaimFollower {
     ClaimFollower(KindLedger ledger, ClaimTasks tasks) {
         this.ledger = ledger;
         this.tasks = tasks;
-
         logs = new ChangeLogs(ledger.parts(), PLACE.with(ledger.name()));
         scans = new Schedule(ledger.parts(), SCANS.with(ledger.name()));
         ledger.records().sources().forEach(source -> sources.put(source.table().name(), source));
@@ -178,7 +177,6 @@ final class ClaimFollower {
     void rescan() {
         ChangeLogs.Place end = logs.requireEnd();
         WriteBatch batch = ClaimTasks.newBatch();
-
         scans.clear(batch);
         tasks.schedule().clear(batch);
         sources.keySet().forEach(table -> scans.add(batch, new Schedule.Entry(Instant.EPOCH, table + "/", 0)));

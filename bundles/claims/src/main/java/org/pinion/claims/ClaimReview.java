@@ -58,7 +58,6 @@ final class ClaimReview {
     private final InstantSource clock;
     private final Commits commits;
     private final Part<PinOwners> pins;
-
     private final EndHorizon horizon;
     private final EndIndex index;
     private final ClaimExpiry expiry;

@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
 
 /** The ended claims of all kinds. Thread-safe. */
 final class LedgerHistory implements ClaimHistory {
-
     private static final int MAX_OF_ONE_LABEL = 100_000;
     private static final Comparator<Claim> LATEST_FIRST = Comparator.comparing(Claim::endedAt)
             .reversed()

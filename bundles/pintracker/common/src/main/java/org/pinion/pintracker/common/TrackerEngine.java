@@ -148,7 +148,6 @@ final class TrackerEngine {
         state = dependencies.state;
         ipfs = dependencies.ipfs;
         changesMissed = dependencies.changesMissed;
-
         PinThrottle throttle = new PinThrottle(() -> this.settings.pinThrottleRate(), executors.nanoTime());
         intake = new PinsetChangeQueue(
                 log,
@@ -572,7 +571,6 @@ final class TrackerEngine {
     }
 
     private void pinsCompleted(List<CompletedPins.Completion> batch) {
-
         try {
             // Without the pin set they are indexed as surplus, where the next catch-up looks at them.
             PinState pins = state.now();

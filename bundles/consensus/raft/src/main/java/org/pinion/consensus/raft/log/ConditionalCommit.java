@@ -72,7 +72,6 @@ public record ConditionalCommit(
             Collection<Cid> unappliedPins) {
         NavigableSet<RecordName> records = new TreeSet<>(unappliedRecords);
         Set<Cid> pins = new HashSet<>(unappliedPins);
-
         Predicate<RecordCommit.Condition> holds = condition -> !RecordName.isAnyUnder(records, condition)
                 && condition.isMetBy(stored.scan(condition.table(), condition.prefix(), ""));
         BitSet accepted = new BitSet();

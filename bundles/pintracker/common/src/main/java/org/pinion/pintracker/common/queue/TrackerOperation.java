@@ -28,7 +28,6 @@ public final class TrackerOperation {
     private volatile long sinceMillis;
     private int turns;
     private boolean recursive;
-
     private @Nullable CompletableFuture<Void> work;
     private @Nullable OperationQueue queue;
     private long number;
