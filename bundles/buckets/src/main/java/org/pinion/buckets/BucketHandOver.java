@@ -24,6 +24,7 @@ import org.pinion.buckets.api.Bucket;
 import org.pinion.buckets.api.StoredObject;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.claim.ClaimEnd;
+import org.pinion.toolkit.claim.ClaimRow;
 
 /**
  * Gives the buckets of a user to another one. A bucket's ID depends on its user, so its versions move into a new bucket of the same name. For one
@@ -103,7 +104,7 @@ final class BucketHandOver {
     /** The sweep ends the parts of an upload that does not exist, so both uploads exist while the parts move. */
     private void moveUpload(BucketReader reader, ObjectVersion upload) {
         ObjectVersion moved = inNewBucket(upload);
-        tables.commits().begin().put(tables.keys(), moved.rowKey(), moved).commit(RecordCommit.Durability.MAJORITY);
+        tables.claims().put(tables.commits().begin(), ObjectRows.of(moved)).commit(RecordCommit.Durability.MAJORITY);
         moveSpace(reader, BucketRow.partsOf(upload.object().upload()));
         commits.end(reader, reader.versions(upload.slot()), ClaimEnd.Reason.REPLACED);
     }
@@ -123,20 +124,25 @@ final class BucketHandOver {
     /** The ends move too, so that the new user can restore the buckets to a time before the handover. */
     private void moveEnds(BucketReader reader) {
         for (String next = ""; ; ) {
-            List<Map.Entry<String, OwnerEndRow>> page =
-                    reader.ends().entries("", next).take(PAGE);
+            List<ClaimRow> page = reader.claims().ends("", next).take(PAGE);
             if (page.isEmpty()) {
                 return;
             }
             commits.inCommits(page, (commit, end) -> {
-                ObjectVersion entry = end.getValue().entry();
-                if (entry != null && heirs.containsKey(entry.bucket())) {
-                    ObjectVersion moved = inNewBucket(entry);
-                    String key = entry.isObject() ? end.getKey() : moved.indexKey();
-                    commit.put(tables.ends(), key, end.getValue().withEntry(moved));
+                if (heirs.containsKey(end.group())) {
+                    ObjectRows.findVersion(end).ifPresent(entry -> {
+                        ClaimRow moved = ObjectRows.of(
+                                inNewBucket(entry), end.claim().id().id());
+                        tables.claims()
+                                .changeEnd(
+                                        commit,
+                                        (ObjectRows.isContinued(end) ? ObjectRows.continued(moved) : moved)
+                                                .withEnd(Objects.requireNonNull(
+                                                        end.claim().end())));
+                    });
                 }
             });
-            next = page.get(page.size() - 1).getKey() + '\0';
+            next = page.get(page.size() - 1).claim().key() + '\0';
         }
     }
 

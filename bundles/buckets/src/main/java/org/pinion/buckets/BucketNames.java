@@ -32,6 +32,7 @@ import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.names.ObjectNames;
+import org.pinion.toolkit.claim.ClaimRow;
 
 /** Lets the commands that take the name of a pin take that of an object. Thread-safe; blocks. */
 record BucketNames(BucketCatalog catalog) implements ObjectNames {
@@ -118,18 +119,17 @@ record BucketNames(BucketCatalog catalog) implements ObjectNames {
     @Override
     public Cursor<Entry> withCid(Caller caller, Cid cid) {
         BucketReader reader = local();
-        return reader.owners()
-                .scan(cid + "/")
-                .filter(owner -> !readable(caller, owner.bucket()).take(1).isEmpty())
-                .map(owner -> reader.current(owner.slot())
-                        .filter(version -> version.isObject()
-                                && KeyScope.of(caller, BucketRow.nameOf(owner.bucket()))
-                                        .covers(version.object().key())
-                                && version.ownerKey().equals(owner.key()))
-                        .map(version ->
-                                entry(owner.bucket().substring(0, owner.bucket().indexOf('/')), version.object())))
-                .filter(Optional::isPresent)
-                .map(Optional::orElseThrow);
+        // Empty objects have no pin that could lead to them.
+        return (cid.equals(ObjectContent.EMPTY)
+                        ? Cursor.<ClaimRow>empty()
+                        : reader.claims().withCid(cid, ""))
+                .filter(row -> ObjectRows.isObject(row)
+                        && !readable(caller, row.group()).take(1).isEmpty())
+                .map(ObjectRows::version)
+                .filter(version -> KeyScope.of(caller, BucketRow.nameOf(version.bucket()))
+                                .covers(version.object().key())
+                        && reader.current(version.slot()).equals(Optional.of(version)))
+                .map(version -> entry(BucketRow.nameOf(version.bucket()), version.object()));
     }
 
     private static Entry entry(String bucket, StoredObject object) {

@@ -14,16 +14,20 @@
 package org.pinion.buckets;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.pinion.buckets.api.StoredObject;
+import org.pinion.spi.PinOptions;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.PinOwner;
+import org.pinion.toolkit.claim.ClaimReader;
+import org.pinion.toolkit.claim.ClaimRow;
 import org.pinion.toolkit.table.TableReader;
 
 /** The records of all buckets, as a barrier shows them or as this peer has them. Thread-safe; methods block. */
 record BucketReader(
         TableReader<BucketRow> buckets,
-        TableReader<ObjectVersion> keys,
-        TableReader<OwnerRow> owners,
-        TableReader<OwnerEndRow> ends,
+        ClaimReader claims,
         TableReader<SettingRow> settings,
         TableReader<String> privacy) {
     /** Each writer removes the versions that it has replaced, so only concurrent writers add up. */
@@ -31,16 +35,21 @@ record BucketReader(
 
     /** All records of a key, the newest first, including those that have ended. */
     List<ObjectVersion> versions(String slot) {
-        return keys.scan(slot).take(MAX_VERSIONS);
+        return scan(slot, "").take(MAX_VERSIONS);
+    }
+
+    /** The versions whose places begin with a text, from a place on, including those that have ended. */
+    Cursor<ObjectVersion> scan(String start, String fromPlace) {
+        return claims.rows(start, fromPlace).map(ObjectRows::version);
     }
 
     /** A restore or a returning peer can bring the record of a version whose pin has been released. */
     boolean isLive(ObjectVersion entry) {
-        return !entry.getsEnd() || !ends.contains(entry.ownerKey());
+        return !entry.getsEnd() || !claims.hasEnded(entry.claimKey());
     }
 
     Optional<ObjectVersion> current(String slot) {
-        return keys.scan(slot).filter(this::isLive).take(1).stream().findFirst();
+        return scan(slot, "").filter(this::isLive).take(1).stream().findFirst();
     }
 
     Optional<StoredObject> object(BucketRow row, String key) {
@@ -64,14 +73,33 @@ record BucketReader(
                         .isEmpty();
     }
 
-    /** The version of an owner, if it has been written. */
-    Optional<ObjectVersion> version(String slot, String ownerKey) {
-        return versions(slot).stream()
-                .filter(entry -> entry.ownerKey().equals(ownerKey))
-                .findFirst();
+    /** The version of a live or an ended claim, if it has been written. */
+    Optional<ObjectVersion> version(String claimKey) {
+        return claims.find(claimKey).flatMap(ObjectRows::findVersion);
     }
 
-    boolean hasVersion(String slot, String ownerKey) {
-        return version(slot, ownerKey).isPresent();
+    /** What a version of a bucket asks of its pin. Followers can read a pin's name, so it has no key. */
+    PinOptions terms(String bucketKey) {
+        PinOptions.Builder terms = PinOptions.builder().name("bucket " + BucketRow.nameOf(bucketKey));
+        // Without the bucket's record, the cluster's factors apply.
+        buckets.get(bucketKey)
+                .ifPresent(row ->
+                        terms.replication(row.bucket().minCopies(), row.bucket().maxCopies()));
+        return terms.build();
+    }
+
+    /** A live claim as an owner of its pin. */
+    PinOwner owner(ClaimRow row) {
+        String bucket = BucketRow.nameOf(row.group());
+        PinOptions terms = terms(row.group());
+        return new PinOwner(
+                row.claim().id(),
+                bucket,
+                ObjectRows.isPart(row)
+                        ? terms.toBuilder()
+                                .metadata(Map.of(PinOwner.PART_KEY, "true"))
+                                .build()
+                        : terms,
+                "an object of the bucket " + bucket + "; delete it with an S3 client");
     }
 }

@@ -75,9 +75,9 @@ record BucketRow(
         return "s" + idOf(key);
     }
 
-    /** The objects of the bucket that an {@link ObjectVersion#ownerKey} names. */
-    static String objectsOfOwner(String ownerKey) {
-        return "o" + ownerKey.substring(ownerKey.indexOf('/') + 1, ownerKey.lastIndexOf('-'));
+    /** The objects of the bucket that an {@link ObjectVersion#claimKey} names. */
+    static String objectsOfClaim(String key) {
+        return "o" + key.substring(key.indexOf('/') + 1, key.lastIndexOf('-'));
     }
 
     /** The objects, uploads and snapshots of the bucket whose record has a key. */

@@ -400,7 +400,7 @@ final class BucketSession implements OpenBucket {
     public Upload beginUpload(String key, Map<String, String> attributes) {
         checkWrite(confirmed(), key, Precondition.NONE);
         fitCopiesToOneMember();
-        Pin sample = Pin.of(ObjectContent.EMPTY, module.records().terms(row().key()));
+        Pin sample = Pin.of(ObjectContent.EMPTY, reader().terms(row().key()));
         List<PeerId> holders =
                 Waits.await(module.pinset().get().allocateBlocks(sample), TIMEOUT, "choosing the holders");
         String id = VersionWriter.newId(module.executors());

@@ -43,6 +43,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
@@ -103,7 +104,7 @@ final class BucketSweep {
         claims = parts.of(Claims.class);
         state = parts.of(PinState.class);
         job = Job.define("buckets.sweep", JobScope.ONE_PEER_PER_KEY, parts, commits.executors())
-                .needs(tables.keys().storage(), parts.of(PinOwners.class), store, parts.of(PinChanges.class))
+                .needs(tables.claims().storage(), parts.of(PinOwners.class), store, parts.of(PinChanges.class))
                 .debounce(DEBOUNCE)
                 .paced(2, DEBOUNCE)
                 .pausable()
@@ -111,7 +112,7 @@ final class BucketSweep {
     }
 
     void start() {
-        tables.keys().listen(key -> job.wake());
+        tables.claims().listen(place -> job.wake(), () -> {});
         tables.buckets().listen(key -> job.wake());
         tables.settings().listen(key -> job.wake());
         job.wake();
@@ -131,7 +132,7 @@ final class BucketSweep {
 
     private Next step(JobRun run) {
         // The place stays, so whatever has arrived ahead of other records is looked at when those are here.
-        if (tables.commits().isBehind()) {
+        if (tables.commits().isBehind() || !tables.claims().isConverted()) {
             return Next.after(DEBOUNCE);
         }
         batch = newBatch();
@@ -172,7 +173,7 @@ final class BucketSweep {
     private void planScans() {
         ChangeLogs.Place end = logs.requireEnd();
         schedule.clear(batch);
-        for (String table : List.of(BucketTables.KEYS, BucketTables.OWNERS, BucketTables.BUCKETS)) {
+        for (String table : List.of(ClaimTable.LIVE, BucketTables.BUCKETS)) {
             add(clock.instant(), new SweepTask(SweepTask.Kind.TABLE, table + "/"), 0);
         }
         flush();
@@ -271,10 +272,13 @@ final class BucketSweep {
 
     private Optional<String> readTable(SweepTask scan, Set<SweepTask> found) {
         String table = scan.head();
-        List<String> keys = tables.named(table)
-                .keys("", scan.key().substring(table.length() + 1))
-                .take(PAGE + 1);
-        keys.stream().limit(PAGE).forEach(key -> found.addAll(SweepTask.after(table, key)));
+        String from = scan.key().substring(table.length() + 1);
+        boolean isOfBuckets = table.equals(BucketTables.BUCKETS);
+        List<String> keys =
+                (isOfBuckets ? tables.buckets().keys("", from) : tables.claims().places("", from)).take(PAGE + 1);
+        keys.stream()
+                .limit(PAGE)
+                .forEach(key -> found.addAll(isOfBuckets ? SweepTask.after(table, key) : SweepTask.ofPlace(key)));
         return keys.stream().skip(PAGE).findFirst().map(next -> table + "/" + next);
     }
 
@@ -285,24 +289,24 @@ final class BucketSweep {
         return bucket != null
                 && state.get()
                         .get(entry.cid())
-                        .filter(pin -> OwnerMarks.isOwnedOnlyBy(pin, ObjectRecords.KIND)
+                        .filter(pin -> OwnerMarks.isOwnedOnlyBy(pin, ObjectRows.KIND)
                                 && pin.options().replicationMin() == bucket.minCopies()
                                 && pin.options().replicationMax() == bucket.maxCopies())
                         .isPresent();
     }
 
     private Optional<String> readSpace(SweepTask scan, Set<SweepTask> found) {
-        List<Map.Entry<String, ObjectVersion>> rows =
-                tables.keys().entries(scan.head() + "/", scan.key()).take(PAGE + 1);
+        List<ObjectVersion> rows =
+                tables.local().scan(scan.head() + "/", scan.key()).take(PAGE + 1);
         List<Cid> pins = new ArrayList<>();
-        rows.stream().limit(PAGE).map(Map.Entry::getValue).forEach(entry -> {
+        rows.stream().limit(PAGE).forEach(entry -> {
             if (entry.isUpload()) {
                 found.add(SweepTask.ofSpace(BucketRow.partsOf(entry.object().upload())));
             } else if (entry.hasPin() && !hasCopiesOfItsBucket(entry)) {
                 pins.add(entry.cid());
             }
         });
-        claims.get().review(ObjectRecords.KIND, pins);
-        return rows.stream().skip(PAGE).findFirst().map(Map.Entry::getKey);
+        claims.get().review(ObjectRows.KIND, pins);
+        return rows.stream().skip(PAGE).findFirst().map(ObjectVersion::rowKey);
     }
 }

@@ -20,6 +20,7 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.PrivacyMarks;
 import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.records.RecordReader;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
@@ -27,24 +28,20 @@ import org.pinion.toolkit.table.TablePolicy;
 import org.pinion.toolkit.table.TableRows;
 
 /**
- * The records of all buckets. An import goes through the tables by name, so it writes the keys before their owners. Thread-safe; methods block.
+ * The records of all buckets.  Thread-safe; methods block.
  *
  * @spec bundles/buckets/README.md "Records"
  */
 record BucketTables(
         TableRows<BucketRow> buckets,
-        TableRows<ObjectVersion> keys,
-        TableRows<OwnerRow> owners,
-        TableRows<OwnerEndRow> ends,
+        ClaimTable claims,
         TableRows<SettingRow> settings,
         TableRows<String> privacy,
         Commits commits,
 
         Part<RecordQuorum> quorum) {
     static final String BUCKETS = "buckets";
-    static final String KEYS = "bucket-keys";
-    static final String OWNERS = "bucket-owners";
-    static final String ENDS = "bucket-ends";
+
     static final String SETTINGS = "bucket-settings";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -52,11 +49,7 @@ record BucketTables(
     static BucketTables open(Parts parts) {
         return new BucketTables(
                 Table.of(BUCKETS, RowCodec.cachedJson(BucketRow.class)).open(parts),
-                Table.of(KEYS, RowCodec.json(ObjectVersion.class)).open(parts),
-                Table.of(OWNERS, RowCodec.json(OwnerRow.class)).open(parts),
-                Table.of(ENDS, RowCodec.cachedJson(OwnerEndRow.class))
-                        .withPolicy(new TablePolicy(TablePolicy.Restore.ADD_MISSING, true))
-                        .open(parts),
+                ClaimTable.open(ObjectRows.KIND, ClaimTable.Order.PLACE, parts, FormerObjects.tables()),
                 // A backup must not open what was closed since, or bring back a rule that deletes.
                 Table.of(SETTINGS, RowCodec.cachedJson(SettingRow.class))
                         .withPolicy(new TablePolicy(TablePolicy.Restore.SKIP, true))
@@ -67,19 +60,9 @@ record BucketTables(
                 parts.of(RecordQuorum.class));
     }
 
-    /** One of the tables that the sweep scans. */
-    TableRows<?> named(String table) {
-        return switch (table) {
-            case BUCKETS -> buckets;
-            case KEYS -> keys;
-            case OWNERS -> owners;
-            default -> throw new IllegalArgumentException("the sweep scans no table " + table);
-        };
-    }
-
     /** The records that this peer has. */
     BucketReader local() {
-        return new BucketReader(buckets, keys, owners, ends, settings, privacy);
+        return new BucketReader(buckets, claims, settings, privacy);
     }
 
     /** Passes a read barrier. */
@@ -89,12 +72,7 @@ record BucketTables(
 
     BucketReader through(RecordReader reader) {
         return new BucketReader(
-                buckets.through(reader),
-                keys.through(reader),
-                owners.through(reader),
-                ends.through(reader),
-                settings.through(reader),
-                privacy.through(reader));
+                buckets.through(reader), claims.through(reader), settings.through(reader), privacy.through(reader));
     }
 
     boolean checksConditions() {

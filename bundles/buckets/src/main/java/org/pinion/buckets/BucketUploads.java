@@ -89,8 +89,7 @@ record BucketUploads(BucketReader reader, BucketRow row) {
     /** An upload, and as many of its parts as one commit could end. */
     List<ObjectVersion> recordsOf(Upload upload) {
         List<ObjectVersion> records = new ArrayList<>(reader.versions(slot(upload)));
-        records.addAll(reader.keys()
-                .scan(KeyCodec.start(BucketRow.partsOf(upload.id()), ""))
+        records.addAll(reader.scan(KeyCodec.start(BucketRow.partsOf(upload.id()), ""), "")
                 .take(RecordCommit.MAX_WRITES));
         return records;
     }

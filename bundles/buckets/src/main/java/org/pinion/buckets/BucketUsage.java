@@ -16,7 +16,6 @@ package org.pinion.buckets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.buckets.api.Bucket;
 import org.pinion.spi.access.internal.ObjectCount;
@@ -25,50 +24,43 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCounter;
 import org.pinion.spi.records.RecordCounts.Count;
+import org.pinion.toolkit.claim.ClaimRow;
 import org.pinion.toolkit.claim.ClaimSummary;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 
 /** Reads the counters of this peer's records. A version that is hidden by a concurrent one counts until the sweep ends it. Thread-safe; blocks. */
 record BucketUsage(BucketTables tables) implements UsageSource {
-    /** Owners also stand for parts and running writes, so they are what a quota limits. */
-    private static final RecordCounter OWNED =
-            new RecordCounter("bucket-owned-bytes", BucketTables.OWNERS, "", "user", "bytes");
+    private static final String OBJECTS = ObjectRows.KIND + "/o";
 
     private static final RecordCounter BY_BUCKET =
-            new RecordCounter("bucket-objects", BucketTables.KEYS, "o", "bucket", "object.content.size");
+            new RecordCounter("bucket-objects", ClaimTable.LIVE, OBJECTS, ClaimRow.GROUP, ClaimRow.BYTES);
     private static final RecordCounter BY_USER =
-            new RecordCounter("bucket-user-objects", BucketTables.KEYS, "o", "object.user", "object.content.size");
+            new RecordCounter("bucket-user-objects", ClaimTable.LIVE, OBJECTS, ClaimRow.USER, ClaimRow.BYTES);
     private static final RecordCounter BUCKETS =
             new RecordCounter("bucket-user-buckets", BucketTables.BUCKETS, "", "bucket.user", "deleted");
 
     /** Has the existing rows counted after an upgrade or an import, so that no request has to. */
     void start(Parts parts, Executors executors) {
         Job.define("buckets.count", JobScope.EVERY_PEER, parts, executors)
-                .needs(tables.keys().storage())
+                .needs(tables.claims().storage())
                 .build(run -> {
-                    Stream.of(BUCKETS, OWNED, BY_BUCKET, BY_USER).forEach(counter -> count(counter, ""));
+                    Stream.of(BUCKETS, BY_BUCKET, BY_USER).forEach(counter -> count(counter, ""));
                     return Next.IDLE;
                 })
                 .wake();
     }
 
     private Count count(RecordCounter counter, String group) {
-        return tables.keys().counts().count(counter, group);
+        return tables.claims().counts().count(counter, group);
     }
 
+    /** The ledger counts the bytes of all claims. */
     @Override
     public Map<String, Long> bytesByUser() {
-        return tables.owners().counts().counts(OWNED).entrySet().stream()
-                .filter(user -> !user.getKey().isEmpty())
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, user -> user.getValue().sum()));
-    }
-
-    @Override
-    public long bytesOf(String user) {
-        return user.isEmpty() ? 0 : count(OWNED, user).sum();
+        return Map.of();
     }
 
     @Override
@@ -78,7 +70,7 @@ record BucketUsage(BucketTables tables) implements UsageSource {
 
     @Override
     public Optional<ObjectCount> allObjects() {
-        return Optional.of(tables.keys().counts().counts(BY_USER).values().stream()
+        return Optional.of(tables.claims().counts().counts(BY_USER).values().stream()
                 .map(BucketUsage::asObjects)
                 .reduce(new ObjectCount(0, 0), ObjectCount::plus));
     }

@@ -22,6 +22,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.privacy.LocalPrivacy;
 import org.pinion.toolkit.claim.ClaimKind;
+import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.guard.Guards;
 
 /** The parts of this bundle. Thread-safe. */
@@ -33,7 +34,6 @@ record BucketsModule(
         PublicAccess access,
         BucketUsage usage,
         VersionWriter writer,
-        ObjectRecords records,
         DagAssembly assembly,
         Part<Pinset> pinset,
         Executors executors) {
@@ -42,10 +42,10 @@ record BucketsModule(
         VersionCommits commits =
                 new VersionCommits(tables, new ObjectPins(tables, parts.of(PinOwners.class)), executors);
         BucketSettings settings = new BucketSettings(tables);
-        ObjectRecords records = new ObjectRecords(commits);
+
         BucketUsage usage = new BucketUsage(tables);
         DefaultCopies copies = new DefaultCopies(tables, parts);
-        VersionWriter writer = new VersionWriter(commits, records, copies, new Guards(parts), parts);
+        VersionWriter writer = new VersionWriter(commits, copies, new Guards(parts), parts);
         usage.start(parts, executors);
         copies.start(parts, executors);
         new BucketSweep(commits, parts).start();
@@ -58,11 +58,10 @@ record BucketsModule(
                 new PublicAccess(settings, parts.of(LocalPrivacy.class), parts.of(AuditLog.class)),
                 usage,
                 writer,
-                records,
                 new DagAssembly(parts, executors),
                 parts.of(Pinset.class),
                 executors);
-        parts.provide(ClaimKind.class, new ObjectKind(module));
+        parts.provide(ClaimKind.class, new ObjectKind(module, parts.of(Claims.class)));
         return module;
     }
 }

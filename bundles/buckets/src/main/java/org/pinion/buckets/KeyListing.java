@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -122,10 +121,9 @@ record KeyListing(BucketReader reader, KeyScope scope) {
         String previousKey = "";
         String lastHead = "";
         boolean isFull = false;
-        try (Cursor<Map.Entry<String, ObjectVersion>> rows =
-                reader.keys().entries(KeyCodec.start(space, prefix), KeyCodec.start(space, after))) {
-            for (Map.Entry<String, ObjectVersion> row = rows.next(); row != null; row = rows.next()) {
-                String key = row.getValue().object().key();
+        try (Cursor<ObjectVersion> rows = reader.scan(KeyCodec.start(space, prefix), KeyCodec.start(space, after))) {
+            for (ObjectVersion row = rows.next(); row != null; row = rows.next()) {
+                String key = row.object().key();
                 // Long keys with one head are stored in no order, so all of them have to be read.
                 if (isFull && !KeyCodec.start(space, key).equals(lastHead)) {
                     break;
@@ -133,12 +131,12 @@ record KeyListing(BucketReader reader, KeyScope scope) {
                 if (key.equals(previousKey)
                         || !key.startsWith(prefix)
                         || Utf8Order.INSTANCE.compare(key, after) <= 0
-                        || !reader.isLive(row.getValue())) {
+                        || !reader.isLive(row)) {
                     continue;
                 }
                 previousKey = key;
                 lastHead = KeyCodec.start(space, key);
-                found.put(key, row.getValue());
+                found.put(key, row);
                 if (found.size() > limit) {
                     found.pollLastEntry();
                 }

@@ -119,7 +119,7 @@ record Lifecycle(String key, BucketRow bucket, List<LifecycleRule> rules) {
         return time.truncatedTo(ChronoUnit.DAYS).plus(2, ChronoUnit.DAYS);
     }
 
-    /** The rows of the table of keys that a rule can match. */
+    /** The places that a rule can match. */
     KeyScope rows() {
         return KeyScope.of(Stream.concat(
                 starts(bucket.objects(), rule -> rule.expireAfterDays() > 0 || rule.expireFrom() != null),

@@ -141,8 +141,8 @@ final class LifecycleTasks {
         List<String> keys = new ArrayList<>();
         for (String prefix : rules.rows().prefixes()) {
             if (keys.size() <= size && (from.startsWith(prefix) || Utf8Order.INSTANCE.compare(prefix, from) > 0)) {
-                keys.addAll(tables.keys()
-                        .keys(prefix, from.startsWith(prefix) ? from : "")
+                keys.addAll(tables.claims()
+                        .places(prefix, from.startsWith(prefix) ? from : "")
                         .take(size + 1 - keys.size()));
             }
         }

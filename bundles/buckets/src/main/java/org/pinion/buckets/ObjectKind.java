@@ -13,24 +13,39 @@
  */
 package org.pinion.buckets;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import org.pinion.common.Cursors;
+import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.part.Part;
 import org.pinion.toolkit.claim.BackupRules;
+import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
-import org.pinion.toolkit.claim.ClaimRecords;
+import org.pinion.toolkit.claim.ClaimRow;
+import org.pinion.toolkit.claim.ClaimSelector;
 import org.pinion.toolkit.claim.ClaimSummary;
+import org.pinion.toolkit.claim.ClaimTable;
+import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.claim.UndoRules;
 
 /** The rules of buckets for the ledger of claims. */
 final class ObjectKind implements ClaimKind {
-    private static final Traits TRAITS = new Traits(ObjectRecords.KIND, false, true, false);
+    private static final Traits TRAITS = new Traits(ObjectRows.KIND, false, true, false);
+    private static final Set<ClaimEnd.Reason> DISCARDING =
+            EnumSet.of(ClaimEnd.Reason.DELETED, ClaimEnd.Reason.REMOVED, ClaimEnd.Reason.EXPIRED_BY_RULE);
 
     private final BucketsModule module;
+    private final BucketReader local;
     private final ObjectUndo undo;
 
-    ObjectKind(BucketsModule module) {
+    ObjectKind(BucketsModule module, Part<Claims> ledger) {
         this.module = module;
-        undo = new ObjectUndo(module);
+        local = module.tables().local();
+        undo = new ObjectUndo(module, ledger);
     }
 
     @Override
@@ -39,8 +54,67 @@ final class ObjectKind implements ClaimKind {
     }
 
     @Override
-    public Optional<ClaimRecords> records() {
-        return Optional.of(module.records());
+    public Optional<ClaimTable> table() {
+        return Optional.of(module.tables().claims());
+    }
+
+    /** An object belongs to its bucket's user, whoever has written it. */
+    @Override
+    public Claim present(ClaimRow row) {
+        Claim stored = row.claim();
+        boolean isObject = ObjectRows.isObject(row);
+        // A discarded part is never listed, but fills the trash of the user who has written it.
+        String writer = isDiscardedPart(row) ? stored.user() : "";
+        return new Claim(
+                row.group().isEmpty() ? stored.owner() : local.owner(row),
+                stored.cid(),
+                isObject || (stored.isLive() && stored.type() == Claim.Type.EMPTY)
+                        ? stored.type()
+                        : Claim.Type.INTERNAL,
+                stored.key(),
+                // Without the bucket's record, no user may see the object.
+                isObject
+                        ? local.buckets()
+                                .get(row.group())
+                                .map(bucket -> bucket.bucket().user())
+                                .orElse("")
+                        : writer,
+                isObject || row.place().startsWith(ObjectRows.PENDING)
+                        ? stored.label()
+                        : row.place().split("/", 2)[0],
+                "",
+                stored.bytes(),
+                stored.began(),
+                stored.end());
+    }
+
+    /** The sweep also ends the parts of a completed upload, as expired. */
+    private static boolean isDiscardedPart(ClaimRow row) {
+        ClaimEnd end = row.claim().end();
+        return ObjectRows.isPart(row) && end != null && DISCARDING.contains(end.reason());
+    }
+
+    @Override
+    public Optional<Cursor<Claim>> live(ClaimSelector selector) {
+        int slash = selector.label().indexOf('/');
+        String bucketPrefix = slash < 0 ? selector.label() : selector.label().substring(0, slash + 1);
+        String key = selector.label().substring(bucketPrefix.length());
+        if (key.isEmpty() && !selector.isPrefix()) {
+            return Optional.of(Cursor.empty());
+        }
+        Cursor<BucketRow> buckets = Cursors.paged(last -> local.buckets()
+                .entries(bucketPrefix, last.map(row -> row.key() + '\0').orElse(""))
+                .map(Map.Entry::getValue)
+                .filter(row -> selector.user() == null || row.bucket().user().equals(selector.user()))
+                .take(1));
+        return Optional.of(Cursors.flatMap(buckets, row -> objectsIn(row.objects(), key, selector.isPrefix()))
+                .map(object -> present(ObjectRows.of(object))));
+    }
+
+    private Cursor<ObjectVersion> objectsIn(String space, String key, boolean isPrefix) {
+        return isPrefix
+                ? Cursors.flatMap(new KeyListing(local).pages(space, key), page -> Cursor.of(page.items()))
+                : Cursor.of(local.current(KeyCodec.slot(space, key)).stream().toList());
     }
 
     @Override
@@ -55,7 +129,7 @@ final class ObjectKind implements ClaimKind {
 
     @Override
     public Optional<BackupRules> backup() {
-        return Optional.of(new SavedObjects(module));
+        return Optional.of(new SavedObjects(this, module.tables()));
     }
 
     @Override

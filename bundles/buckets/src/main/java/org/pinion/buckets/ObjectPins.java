@@ -13,8 +13,8 @@
  */
 package org.pinion.buckets;
 
-import java.util.Optional;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.DerivedPin;
@@ -38,19 +38,20 @@ record ObjectPins(BucketTables tables, Part<PinOwners> owners) {
                         && row.bucket().maxCopies() == terms.replicationMax());
     }
 
-    /** For a version that comes with its pin. Content with an end may count as its user's trash, until the ledger sees the new owner. */
-    void quietOwner(Commit commit, ObjectVersion version, BucketReader reader) {
-        if (reader.ends().keys(version.cid() + "/").take(1).isEmpty()) {
-            commit.quiet(tables.owners(), version.ownerKey());
-        }
-    }
-
-    /** For a version that comes with its pin, and hides no other. The sweep has to see parts, and objects under lifecycle rules. */
-    void quietVersion(Commit commit, ObjectVersion version, BucketReader reader) {
+    /**
+     * For a version that comes with its pin. Content with an end may count as its user's trash, until the ledger sees the new claim. The
+     * sweep has to see parts, objects under lifecycle rules, and versions that hide others.
+     */
+    void quiet(Commit commit, ObjectVersion version, BucketReader reader, boolean isInTrash, boolean hidesOthers) {
         String rules = SettingRow.Kind.LIFECYCLE.start(BucketRow.idOf(version.bucket()));
-        if (version.isObject() && reader.settings().keys(rules).take(1).isEmpty()) {
-            commit.requireFirstKey(tables.settings(), rules, "").quiet(tables.keys(), version.rowKey());
+        boolean isSwept = hidesOthers
+                || !version.isObject()
+                || !reader.settings().keys(rules).take(1).isEmpty();
+        if (!isSwept) {
+            commit.requireFirstKey(tables.settings(), rules, "");
         }
+        boolean isReviewed = isInTrash || reader.claims().hasEnds(version.cid());
+        tables.claims().quiet(commit, version.claimKey(), version.rowKey(), !isSwept, !isReviewed);
     }
 
     /** Adds the removal of a pin whose only owner ends. The end itself stays reported, because the trash lists it. */
@@ -59,12 +60,8 @@ record ObjectPins(BucketTables tables, Part<PinOwners> owners) {
         if (pins == null || !ended.hasPin()) {
             return;
         }
-        String ownerKey = ended.ownerKey();
-        Optional<DerivedPin> removal = pins.removalWith(ended.cid(), ObjectRecords.idOf(ownerKey));
-        if (removal.isPresent()
-                && commit.addPin(
-                        removal.get(), reader.owners(), ended.cid() + "/", (key, row) -> key.equals(ownerKey))) {
-            commit.quiet(tables.owners(), ownerKey).quiet(tables.keys(), ended.rowKey());
-        }
+        pins.removalWith(ended.cid(), new OwnerId(ObjectRows.KIND, ended.claimId()))
+                .ifPresent(removal ->
+                        tables.claims().removePin(commit, removal, reader.claims(), ended.claimKey(), ended.rowKey()));
     }
 }

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.toolkit.claim.ClaimEnd;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.claim.UndoRules;
 
@@ -31,7 +33,7 @@ import org.pinion.toolkit.claim.UndoRules;
  *
  * @spec bundles/buckets/README.md "Erasing"
  */
-record ObjectRemains(BucketReader reader, ObjectVersion object, Instant ended) {
+record ObjectRemains(BucketReader reader, Claims ledger, ObjectVersion object, Instant ended) {
     /** Other peers have dated the parts and the snapshots. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
@@ -65,10 +67,12 @@ record ObjectRemains(BucketReader reader, ObjectVersion object, Instant ended) {
     }
 
     private Cursor<ObjectVersion> endedIn(String space) {
-        return reader.ends()
-                .scan(ObjectVersion.indexPrefix(space))
-                .filter(end -> end.entry() != null)
-                .map(end -> Objects.requireNonNull(end.entry()));
+        return Cursors.present(
+                ledger.endedInternal(ObjectRows.KIND, space),
+                claim -> reader.claims()
+                        .end(claim.key())
+                        .filter(end -> !ObjectRows.isContinued(end))
+                        .flatMap(ObjectRows::findVersion));
     }
 
     /**
@@ -80,24 +84,25 @@ record ObjectRemains(BucketReader reader, ObjectVersion object, Instant ended) {
         String first = VersionWriter.idPrefix(
                 VersionWriter.timeOf(object.object().upload()).minus(CLOCK_TOLERANCE));
         String last = VersionWriter.idPrefix(object.object().modified().plus(CLOCK_TOLERANCE));
-        return reader.ends()
-                .entries("")
-                .filter(end -> end.getValue().entry() == null && end.getValue().reason() == null)
-                .map(Map.Entry::getKey)
+        return reader.claims()
+                .ends("", "")
+                .filter(end -> end.group().isEmpty()
+                        && Objects.requireNonNull(end.claim().end()).reason() == ClaimEnd.Reason.UNKNOWN)
+                .map(end -> end.claim().key())
                 .filter(key -> {
                     String id = key.substring(key.lastIndexOf('-') + 1);
                     return key.contains(bucket) && id.compareTo(first) >= 0 && id.compareTo(last) < 0;
                 })
-                .map(OwnerRow::cidOf)
+                .map(ClaimTable::cidOf)
                 .take(MAX_ROWS);
     }
 
     /** Describes what else needs the pin of a part. */
     private Optional<String> otherObjectWith(Cid part) {
-        if (!reader.owners().keys(part + "/").take(1).isEmpty()) {
+        if (!reader.claims().withCid(part, "").take(1).isEmpty()) {
             return Optional.of("in use in a bucket");
         }
-        return reader.ends().scan(part + "/").filter(end -> end.entry() != null).take(1).stream()
+        return reader.claims().ends(ClaimTable.keyOf(part, ""), "").filter(ObjectRows::isObject).take(1).stream()
                 .findFirst()
                 .map(end -> "a deleted object of its own");
     }

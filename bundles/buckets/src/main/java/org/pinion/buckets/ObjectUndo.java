@@ -23,7 +23,9 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.access.Caller;
+import org.pinion.spi.part.Part;
 import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.claim.UndoRules;
 
 /**
@@ -34,8 +36,10 @@ import org.pinion.toolkit.claim.UndoRules;
 final class ObjectUndo implements UndoRules {
     private final BucketsModule module;
     private final BucketTables tables;
+    private final Part<Claims> ledger;
 
-    ObjectUndo(BucketsModule module) {
+    ObjectUndo(BucketsModule module, Part<Claims> ledger) {
+        this.ledger = ledger;
         this.module = module;
         tables = module.tables();
     }
@@ -43,8 +47,11 @@ final class ObjectUndo implements UndoRules {
     @Override
     public Standing standing(Claim ended) {
         BucketReader local = tables.local();
-        OwnerEndRow end = local.ends().get(ended.key()).orElse(null);
-        ObjectVersion entry = end == null || end.isContinued() ? null : end.entry();
+        ObjectVersion entry = local.claims()
+                .end(ended.key())
+                .filter(end -> !ObjectRows.isContinued(end))
+                .flatMap(ObjectRows::findVersion)
+                .orElse(null);
         if (entry == null || !entry.isObject()) {
             return Standing.OBSOLETE;
         }
@@ -110,16 +117,12 @@ final class ObjectUndo implements UndoRules {
     }
 
     private static Optional<ObjectVersion> versionOf(BucketReader reader, Claim claim) {
-        return reader.ends()
-                .get(claim.key())
-                .map(OwnerEndRow::entry)
-                .filter(ObjectVersion::isObject)
-                .or(() -> claim.isLive() ? reader.version(slotOf(claim), claim.key()) : Optional.empty());
+        return reader.version(claim.key()).filter(ObjectVersion::isObject);
     }
 
     private static String slotOf(Claim live) {
         return KeyCodec.slot(
-                BucketRow.objectsOfOwner(live.key()),
+                BucketRow.objectsOfClaim(live.key()),
                 live.label().substring(live.label().indexOf('/') + 1));
     }
 
@@ -163,7 +166,13 @@ final class ObjectUndo implements UndoRules {
             if (reader.current(former.slot()).isEmpty()) {
                 ObjectVersion again = module.writer().restored(former);
                 if (!module.commits()
-                        .put(reader, again, false, (records, current) -> requireFree(current, former), List.of())) {
+                        .put(
+                                reader,
+                                again,
+                                false,
+                                (records, current) -> requireFree(current, former),
+                                List.of(),
+                                false)) {
                     throw VersionWriter.contention();
                 }
                 if (bucket.deleted()) {
@@ -189,7 +198,7 @@ final class ObjectUndo implements UndoRules {
             return "";
         }
         requireKey(caller, newest);
-        if (!newest.ownerKey().equals(current.key())) {
+        if (!newest.claimKey().equals(current.key())) {
             return "it has been written again during the restore";
         }
         if (newest.began().isAfter(module.executors().clock().instant().plus(VersionCommits.MAX_SKEW))) {
@@ -205,7 +214,7 @@ final class ObjectUndo implements UndoRules {
     public Remains remains(Claim ended) {
         BucketReader local = tables.local();
         return versionOf(local, ended)
-                .map(object -> new ObjectRemains(local, object, ended.endedAt())
+                .map(object -> new ObjectRemains(local, ledger.get(), object, ended.endedAt())
                         .find(module.executors().clock().instant()))
                 .orElse(Remains.NONE);
     }

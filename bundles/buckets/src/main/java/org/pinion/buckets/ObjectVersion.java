@@ -21,6 +21,7 @@ import org.pinion.buckets.api.ObjectContent;
 import org.pinion.buckets.api.StoredObject;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.json.document.DocumentField;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /**
  * One version of an object, an upload, a part or a snapshot. Only its tags can change.
@@ -44,12 +45,12 @@ record ObjectVersion(
         this(space, order, id, bucket, parent, object, null);
     }
 
-    /** The prefix that all versions of this key share in the table of keys. */
+    /** What the places of all versions of this key begin with. */
     String slot() {
         return KeyCodec.slot(space, object.key());
     }
 
-    /** Its key in the table of keys, in which the newest version is the first of its slot. */
+    /** The place of its claim. The newest version is the first of its slot. */
     String rowKey() {
         return slot() + HexFormat.of().toHexDigits(~order) + id;
     }
@@ -62,18 +63,19 @@ record ObjectVersion(
         return !cid().equals(ObjectContent.EMPTY);
     }
 
-    /** Its key in the tables of owners and of ends. The owners of one CID are sorted by bucket. */
-    String ownerKey() {
-        return cid() + "/" + BucketRow.idOf(bucket) + "-" + id;
+    /** Its ID among the owners of its pin, which are thus sorted by bucket. */
+    String claimId() {
+        return BucketRow.idOf(bucket) + "-" + id;
     }
 
-    /** The key of a second end, by which an ended part or snapshot is found from its space. It has the form of an owner's key. */
-    String indexKey() {
-        return indexPrefix(space) + id;
+    /** What its claim is found by. */
+    String claimKey() {
+        return ClaimTable.keyOf(cid(), claimId());
     }
 
-    static String indexPrefix(String space) {
-        return ObjectContent.EMPTY + "/" + space + "-";
+    /** What counts against its user's quota. */
+    long chargedBytes() {
+        return isObject() || isPart() ? object.content().size() : 0;
     }
 
     /** Whether its end is recorded. */
@@ -81,9 +83,9 @@ record ObjectVersion(
         return hasPin() || isObject();
     }
 
-    /** What the trash calls an object. */
+    /** What the trash calls an object. Anything else has its space in the place of the bucket's name. */
     String label() {
-        return BucketRow.nameOf(bucket) + "/" + object.key();
+        return (isObject() ? BucketRow.nameOf(bucket) : space) + "/" + object.key();
     }
 
     Instant began() {

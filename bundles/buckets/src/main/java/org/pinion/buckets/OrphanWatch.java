@@ -60,14 +60,11 @@ final class OrphanWatch {
     /** When to ask again; zero if the owner may be ended, and empty if it has its version or is gone. */
     Optional<Duration> timeLeft(String ownerKey) {
         BucketReader local = tables.local();
-        if (local.owners()
-                .get(ownerKey)
-                .filter(owner -> !local.hasVersion(owner.slot(), ownerKey))
-                .isEmpty()) {
+        if (local.claims().at(ObjectRows.PENDING + ownerKey).isEmpty()) {
             watches.remove(ownerKey);
             return Optional.empty();
         }
-        if (local.ends().contains(ownerKey)) {
+        if (local.claims().hasEnded(ownerKey)) {
             return Optional.of(Duration.ZERO);
         }
         Watch watch = watches.get(ownerKey);

@@ -15,6 +15,7 @@ package org.pinion.buckets;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /**
  * A record that the {@link BucketSweep} has to check.
@@ -22,13 +23,15 @@ import java.util.stream.Stream;
  * @param key identifies it, as its kind describes
  */
 record SweepTask(Kind kind, String key) {
+    private static final String CLAIMS = ObjectRows.KIND + "/";
+
     /** The names are stored. */
     enum Kind {
         /** A slot, which may have hidden or ended versions, or an upload that expires. */
         SLOT,
         /** The prefix of an upload's parts, which go when the upload has ended. */
         PARTS,
-        /** An owner that may never get its version. */
+        /** The key of a pending claim, which may never get its version. */
         OWNER,
         /** A space whose pins are reviewed, followed by a slash and the key at which that goes on. */
         SPACE,
@@ -56,8 +59,7 @@ record SweepTask(Kind kind, String key) {
     /** What the change of a record may have left to do. */
     static List<SweepTask> after(String table, String key) {
         return switch (table) {
-            case BucketTables.KEYS -> ofVersion(key);
-            case BucketTables.OWNERS -> List.of(new SweepTask(Kind.OWNER, key));
+            case ClaimTable.LIVE -> key.startsWith(CLAIMS) ? ofPlace(key.substring(CLAIMS.length())) : List.of();
             // The replication factors may have changed, and so may the settings that count.
             case BucketTables.BUCKETS ->
                 Stream.concat(
@@ -71,7 +73,10 @@ record SweepTask(Kind kind, String key) {
         };
     }
 
-    private static List<SweepTask> ofVersion(String rowKey) {
+    static List<SweepTask> ofPlace(String rowKey) {
+        if (rowKey.startsWith(ObjectRows.PENDING)) {
+            return List.of(new SweepTask(Kind.OWNER, rowKey.substring(ObjectRows.PENDING.length())));
+        }
         int end = rowKey.indexOf('\0');
         if (end < 0) {
             return List.of();

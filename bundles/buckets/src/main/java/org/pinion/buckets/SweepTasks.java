@@ -80,7 +80,7 @@ final class SweepTasks {
     }
 
     private static Optional<ObjectVersion> firstOf(BucketReader reader, String prefix) {
-        return reader.keys().scan(prefix).take(1).stream().findFirst();
+        return reader.scan(prefix, "").take(1).stream().findFirst();
     }
 
     /** The versions of one key other than the current one, or all of an upload that is too old. */
@@ -127,7 +127,7 @@ final class SweepTasks {
                     .filter(part -> isAbandoned(reader, part))
                     .isPresent()) {
                 tables.replicate();
-                commits.end(reader, reader.keys().scan(prefix).take(BucketUploads.MAX_PARTS), ClaimEnd.Reason.EXPIRED);
+                commits.end(reader, reader.scan(prefix, "").take(BucketUploads.MAX_PARTS), ClaimEnd.Reason.EXPIRED);
             }
         }
     }
@@ -136,12 +136,9 @@ final class SweepTasks {
     void endOrphans(List<String> ownerKeys) {
         BucketReader reader = tables.barrier();
         for (String key : ownerKeys) {
-            if (reader.owners()
-                    .get(key)
-                    .filter(owner -> !reader.hasVersion(owner.slot(), key))
-                    .isPresent()) {
-                commits.failure(reader, key).commit(Durability.MAJORITY);
-            }
+            reader.claims()
+                    .at(ObjectRows.PENDING + key)
+                    .ifPresent(pending -> commits.failure(reader, pending).commit(Durability.MAJORITY));
         }
     }
 

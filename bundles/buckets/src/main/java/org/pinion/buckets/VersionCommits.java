@@ -37,6 +37,7 @@ import org.pinion.spi.records.RecordCommit.Durability;
 import org.pinion.spi.records.RecordCommit.Outcome;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimEnd.Reason;
+import org.pinion.toolkit.claim.ClaimRow;
 import org.pinion.toolkit.table.Commit;
 
 /**
@@ -51,8 +52,8 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
 
     private static final int MAX_ATTEMPTS = 50;
 
-    /** The four records of an end, the policy of their table, and the two records of a version that moves. */
-    private static final int WRITES_OF_STEP = 7;
+    /** The three records of an end, the two of a version that moves, and the policies of their tables. */
+    private static final int WRITES_OF_STEP = 8;
 
     /** The largest values of an end and of a version that moves, and their keys. */
     private static final int BYTES_OF_STEP = 80 << 10;
@@ -64,6 +65,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
      * @param isConditional whether the check has to hold at the commit
      * @param check gets the records and the current version before each attempt, and throws if that must not be replaced
      * @param consumed versions of other keys that end in the same commit, as far as they fit
+     * @param isPending whether its claim has been written ahead of it
      * @return false if nothing was written, because other writes of the key kept getting in between
      */
     boolean put(
@@ -71,13 +73,16 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
             ObjectVersion entry,
             boolean isConditional,
             BiConsumer<BucketReader, Optional<ObjectVersion>> check,
-            List<ObjectVersion> consumed) {
+            List<ObjectVersion> consumed,
+            boolean isPending) {
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             BucketReader reader = attempt == 0 ? barrier : tables.barrier();
-            if (replacing(reader, entry, isConditional, check, consumed)
-                            .commit()
-                            .commit(Durability.MAJORITY)
-                    != Outcome.REJECTED) {
+            Commit commit =
+                    replacing(reader, entry, isConditional, check, consumed).commit();
+            if (isPending) {
+                tables.claims().vacate(commit, ObjectRows.PENDING + entry.claimKey());
+            }
+            if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
                 return true;
             }
         }
@@ -95,12 +100,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
         if (!pins.addFirst(next.commit(), next.placed(), pin, reader)) {
             return false;
         }
-        if (!isInTrash) {
-            pins.quietOwner(next.commit(), next.placed(), reader);
-        }
-        if (!next.hidesOthers()) {
-            pins.quietVersion(next.commit(), next.placed(), reader);
-        }
+        pins.quiet(next.commit(), next.placed(), reader, isInTrash, next.hidesOthers());
         next.ended().forEach(ended -> pins.addRemoval(next.commit(), reader, ended));
         return next.commit().commit(Durability.MAJORITY) != Outcome.REJECTED;
     }
@@ -120,13 +120,13 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
         ObjectVersion placed = entry.committedAt(executors.clock().millis(), newest);
         Commit commit = addBeginning(tables.commits().begin(), placed);
         if (isConditional || (entry.isObject() && tables.checksConditions())) {
-            commit.requireFirstKey(tables.keys(), placed.slot(), newest == null ? "" : newest.rowKey());
+            tables.claims().requireFirst(commit, placed.slot(), newest == null ? "" : newest.rowKey());
         }
         List<ObjectVersion> ended = new ArrayList<>();
         Stream.concat(versions.stream(), consumed.stream())
                 .takeWhile(next -> hasRoom(commit))
                 .forEachOrdered(ending -> {
-                    addEnd(commit, reader, ending, endOf(ending, reasonOf(ending, entry), placed.began()));
+                    addEnd(commit, reader, ending, endOf(reasonOf(ending, entry), placed.began()));
                     ended.add(ending);
                 });
         return new Replacement(commit, placed, ended, ended.size() < versions.size());
@@ -138,9 +138,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
     }
 
     private Commit addBeginning(Commit commit, ObjectVersion entry) {
-        commit.put(tables.keys(), entry.rowKey(), entry);
-        // The owner may have been written before, but only this commit is certain to outlast the removal of this peer.
-        return entry.hasPin() ? commit.put(tables.owners(), entry.ownerKey(), OwnerRow.of(entry)) : commit;
+        return tables.claims().put(commit, ObjectRows.of(entry));
     }
 
     /** Deletes keys at a majority. */
@@ -179,9 +177,9 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
             check.accept(live.get(0));
             // A hidden version would become the current one.
             end(reader, live.subList(1, live.size()), Reason.REPLACED);
-            Commit commit = tables.commits()
-                    .begin()
-                    .requireFirstKey(tables.keys(), slot, versions.get(0).rowKey());
+            Commit commit = tables.claims()
+                    .requireFirst(
+                            tables.commits().begin(), slot, versions.get(0).rowKey());
             addDeletion(commit, reader, live.get(0), reason);
             if (tryCommit(commit)) {
                 return;
@@ -206,13 +204,9 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
             ObjectVersion tagged = change.apply(current);
             Commit commit = tables.commits().begin();
             if (tables.checksConditions()) {
-                commit.requireFirstKey(tables.keys(), slot, versions.get(0).rowKey());
+                tables.claims().requireFirst(commit, slot, versions.get(0).rowKey());
                 addBeginning(commit, tagged.successor(VersionWriter.newId(executors)));
-                addEnd(
-                        commit,
-                        reader,
-                        current,
-                        new OwnerEndRow(executors.clock().instant(), current, OwnerEndRow.RETAGGED));
+                addContinuation(commit, current, current);
             } else {
                 addBeginning(commit, tagged);
             }
@@ -243,7 +237,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
      * also succeeds with a full member. No record has a bare slot as its key.
      */
     private void confirmAbsence(String slot) {
-        commit(tables.commits().begin().delete(tables.keys(), slot));
+        commit(tables.claims().vacate(tables.commits().begin(), slot));
     }
 
     /** Deletes all keys of a space at a majority. */
@@ -266,7 +260,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
 
     /** Ends a version without a successor, and its pin with it if that is possible. */
     private void addDeletion(Commit commit, BucketReader reader, ObjectVersion ending, Reason reason) {
-        addEnd(commit, reader, ending, endOf(ending, reason, ending.began()));
+        addEnd(commit, reader, ending, endOf(reason, ending.began()));
         pins.addRemoval(commit, reader, ending);
     }
 
@@ -296,8 +290,7 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
         inCommits(current, (commit, version) -> {
             // The ID is new, because the bucket may have had this version before, and an end is final.
             addBeginning(commit, moved.apply(version).successor(VersionWriter.newId(executors)));
-            Instant now = executors.clock().instant();
-            addEnd(commit, reader, version, new OwnerEndRow(now, moved.apply(version), OwnerEndRow.HANDED_OVER));
+            addContinuation(commit, version, moved.apply(version));
         });
     }
 
@@ -353,39 +346,53 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
     }
 
     /** A clock that is behind must not leave a gap between a version and its successor, in which the key would seem not to have existed. */
-    private OwnerEndRow endOf(ObjectVersion entry, Reason reason, Instant notBefore) {
+    private ClaimEnd endOf(Reason reason, Instant notBefore) {
         Instant now = executors.clock().instant();
         boolean isBehind = now.isBefore(notBefore) && notBefore.isBefore(now.plus(MAX_SKEW));
-        return OwnerEndRow.of(new ClaimEnd(isBehind ? notBefore : now, reason), entry);
+        return new ClaimEnd(isBehind ? notBefore : now, reason);
     }
 
     /** A version whose record has returned, as by an import, keeps the time and the reason of its first end. */
-    void addEnd(Commit commit, BucketReader reader, ObjectVersion entry, OwnerEndRow end) {
-        commit.delete(tables.keys(), entry.rowKey());
-        if (entry.isObject()) {
-            OwnerEndRow first = reader.ends()
-                    .get(entry.ownerKey())
-                    .filter(known -> known.entry() != null)
-                    .orElse(end);
-            addOwnerEnd(commit, entry.ownerKey(), first);
-        } else if (entry.hasPin()) {
-            // Only an object has its version in the end of its owner. A part or a snapshot is found by its space.
-            addOwnerEnd(commit, entry.ownerKey(), end.withEntry(null));
-            if (!end.isContinued()) {
-                commit.put(tables.ends(), entry.indexKey(), end);
-            }
+    private void addEnd(Commit commit, BucketReader reader, ObjectVersion entry, ClaimEnd end) {
+        ClaimRow row = ObjectRows.of(entry);
+        tables.claims().remove(commit, row);
+        if (entry.getsEnd()) {
+            // The first end is written again, because it may not have reached a majority.
+            tables.claims()
+                    .changeEnd(
+                            commit,
+                            reader.claims()
+                                    .end(entry.claimKey())
+                                    .filter(first ->
+                                            ObjectRows.findVersion(first).isPresent())
+                                    .orElseGet(() -> row.withEnd(end)));
         }
     }
 
-    /** A commit that ends an owner without a version. */
-    Commit failure(BucketReader reader, String ownerKey) {
-        OwnerEndRow end = reader.ends()
-                .get(ownerKey)
-                .orElseGet(() -> OwnerEndRow.of(new ClaimEnd(executors.clock().instant(), Reason.FAILED), null));
-        return addOwnerEnd(tables.commits().begin(), ownerKey, end);
+    /** Ends a version whose equal takes its place. The end has {@code shown}, so that it follows a version into another bucket. */
+    private void addContinuation(Commit commit, ObjectVersion ending, ObjectVersion shown) {
+        tables.claims().remove(commit, ObjectRows.of(ending));
+        if (ending.getsEnd()) {
+            ClaimEnd end = new ClaimEnd(executors.clock().instant(), Reason.REPLACED);
+            tables.claims()
+                    .changeEnd(
+                            commit,
+                            ObjectRows.continued(ObjectRows.of(shown, ending.claimId()))
+                                    .withEnd(end));
+        }
     }
 
-    Commit addOwnerEnd(Commit commit, String ownerKey, OwnerEndRow end) {
-        return commit.put(tables.ends(), ownerKey, end).delete(tables.owners(), ownerKey);
+    /** A commit that ends a pending claim. */
+    Commit failure(BucketReader reader, ClaimRow pending) {
+        Commit commit = tables.commits().begin();
+        ClaimRow known = reader.claims().find(pending.claim().key()).orElse(pending);
+        if (!known.claim().isLive()) {
+            return tables.claims().changeEnd(tables.claims().remove(commit, pending), known);
+        }
+        // A restore can bring the pending row of a version that has been written since.
+        return known.place().equals(pending.place())
+                ? tables.claims()
+                        .end(commit, pending, new ClaimEnd(executors.clock().instant(), Reason.FAILED))
+                : tables.claims().vacate(commit, pending.place());
     }
 }

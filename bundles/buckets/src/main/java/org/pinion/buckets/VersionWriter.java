@@ -35,6 +35,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.toolkit.claim.ClaimRow;
 import org.pinion.toolkit.guard.Guards;
 
 /** Writes versions, so that an acknowledged one always has its copies. {@link ContentCommitter} orders the steps. Thread-safe; methods block. */
@@ -44,7 +45,7 @@ final class VersionWriter {
     private static final Duration USUAL_SKEW = Duration.ofMinutes(1);
 
     private final BucketTables tables;
-    private final ObjectRecords records;
+
     private final VersionCommits commits;
     private final DefaultCopies copies;
     private final Guards guards;
@@ -72,10 +73,10 @@ final class VersionWriter {
         static final Terms PLAIN = new Terms(List.of(), true, (reader, current) -> {}, false, () -> {}, List.of());
     }
 
-    VersionWriter(VersionCommits commits, ObjectRecords records, DefaultCopies copies, Guards guards, Parts parts) {
+    VersionWriter(VersionCommits commits, DefaultCopies copies, Guards guards, Parts parts) {
         this.commits = commits;
         tables = commits.tables();
-        this.records = records;
+
         this.copies = copies;
         this.guards = guards;
         executors = commits.executors();
@@ -106,7 +107,7 @@ final class VersionWriter {
 
     /** Throws unless a version fits into its user's quota now. */
     void checkQuota(ObjectVersion entry) {
-        admit(OwnerRow.of(entry), () -> {});
+        admit(entry, entry.chargedBytes(), () -> {});
     }
 
     /** Throws if the metadata is too large. */
@@ -165,11 +166,12 @@ final class VersionWriter {
         return new ClusterException(ErrorCode.UNAVAILABLE, "too many clients write this key at once; try again");
     }
 
-    private void admit(OwnerRow owner, Runnable write) {
-        if (owner.user().isEmpty() || owner.bytes() == 0) {
+    private void admit(ObjectVersion entry, long bytes, Runnable write) {
+        String user = entry.object().user();
+        if (user.isEmpty() || bytes == 0) {
             write.run();
         } else {
-            guards.admit(owner.user(), owner.bytes(), write);
+            guards.admit(user, bytes, write);
         }
     }
 
@@ -188,19 +190,34 @@ final class VersionWriter {
 
         @Override
         public PinOwner describe() {
-            return isRecorded ? records.listedFor(entry) : ObjectRecords.toOwner(OwnerRow.of(entry), barrier);
+            if (!isRecorded) {
+                return barrier.owner(pending());
+            }
+            // The pin lists the first of the equal versions in a bucket.
+            BucketReader local = tables.local();
+            return local.owner(local.claims().withCid(entry.cid(), BucketRow.idOf(entry.bucket())).take(1).stream()
+                    .filter(first -> first.group().equals(entry.bucket()))
+                    .findFirst()
+                    .orElseGet(this::pending));
         }
 
-        private OwnerRow admitted() {
-            return terms.consumed().isEmpty()
-                    ? OwnerRow.of(entry)
-                    : OwnerRow.of(entry).withoutBytes();
+        private ClaimRow pending() {
+            return ObjectRows.pending(entry, admitted());
+        }
+
+        /** The parts of a completed upload count until its commit. */
+        private long admitted() {
+            return terms.consumed().isEmpty() ? entry.chargedBytes() : 0;
         }
 
         @Override
         public void record() {
-            OwnerRow owner = admitted();
-            admit(owner, () -> tables.owners().put(owner.key(), owner));
+            admit(
+                    entry,
+                    admitted(),
+                    () -> tables.claims()
+                            .put(tables.commits().begin(), pending())
+                            .commit(RecordCommit.Durability.LOCAL));
             isRecorded = true;
             if (tables.commits().isBehind()) {
                 // The pin is derived from this peer's own records, which have to include the bucket's copies.
@@ -212,8 +229,7 @@ final class VersionWriter {
         @Override
         public void abandon() {
             if (isRecorded) {
-                var unused =
-                        commits.failure(tables.local(), entry.ownerKey()).commitAsync(RecordCommit.Durability.LOCAL);
+                var unused = commits.failure(tables.local(), pending()).commitAsync(RecordCommit.Durability.LOCAL);
             }
         }
 
@@ -227,14 +243,14 @@ final class VersionWriter {
             if (isRecorded) {
                 put();
             } else {
-                admit(admitted(), this::put);
+                admit(entry, admitted(), this::put);
             }
         }
 
         @Override
         public boolean commit(DerivedPin pin, boolean isInTrash) {
             AtomicBoolean hasPin = new AtomicBoolean();
-            admit(admitted(), () -> {
+            admit(entry, admitted(), () -> {
                 hasPin.set(
                         terms.consumed().isEmpty() && commits.putWithPin(barrier, entry, this::check, pin, isInTrash));
                 if (!hasPin.get()) {
@@ -246,7 +262,7 @@ final class VersionWriter {
 
         /** After a failed commit the owner stays, because the version may still take effect. */
         void put() {
-            if (!commits.put(barrier, entry, terms.isConditional(), this::check, terms.consumed())) {
+            if (!commits.put(barrier, entry, terms.isConditional(), this::check, terms.consumed(), isRecorded)) {
                 abandon();
                 throw contention();
             }

@@ -208,7 +208,7 @@ final class ClaimFollower {
         ClaimRecords.Source source = sources.get(tableAndKey[0]);
         List<String> keys = source == null
                 ? List.of()
-                : source.table().keys("", tableAndKey[1]).take(rows + 1);
+                : source.table().keys(source.prefix(), tableAndKey[1]).take(rows + 1);
         keys.stream()
                 .limit(rows)
                 .flatMap(key -> keyOf(tableAndKey[0], key).stream())

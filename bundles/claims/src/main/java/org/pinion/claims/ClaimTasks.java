@@ -168,7 +168,11 @@ final class ClaimTasks {
             WriteBatch batch, String key, ClaimRecords.Group group, Consumer<RuntimeException> failures) {
         // The index also says when an end reaches the retention.
         for (Claim claim : group.claims()) {
-            if (!claim.isLive() && index.add(batch, claim) && claim.type() != Claim.Type.INTERNAL) {
+            if (!claim.isLive()
+                    && index.add(batch, claim)
+                    && claim.type() != Claim.Type.INTERNAL
+                    && horizon.isLate(claim.endedAt())
+                    && !index.knows(claim)) {
                 horizon.arrived(claim.endedAt());
             }
         }

@@ -110,10 +110,14 @@ final class ClockHistory {
         return length.plusMillis(current - lowest);
     }
 
+    boolean isLate(Instant ended) {
+        return ended.toEpochMilli() < executors.clock().millis() - TOLERANCE_MILLIS;
+    }
+
     /** Notes the time of an end that has just arrived. It is long ago if its writer's clock was behind, or its writer was cut off. */
     synchronized void arrived(Instant ended) {
         long uptime = sample();
-        if (ended.toEpochMilli() < executors.clock().millis() - TOLERANCE_MILLIS) {
+        if (isLate(ended)) {
             long offset = ended.toEpochMilli() - uptime;
             late.removeIf(earlier -> earlier.offset >= offset);
             late.add(new Stretch(uptime, offset));

@@ -124,6 +124,11 @@ final class EndHorizon implements TrashReach {
         }
     }
 
+    /** Whether an end that arrives now changes how long ends are kept. */
+    boolean isLate(Instant ended) {
+        return clock.isLate(ended);
+    }
+
     /** False while a longer retention may be about to become known. */
     boolean allowsPruning() {
         TrashRetention own = trash.now();

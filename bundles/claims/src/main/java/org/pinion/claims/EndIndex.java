@@ -83,12 +83,20 @@ final class EndIndex {
             ENTRY,
             "ended claims by their labels");
 
+    private static final Column<String, Entry> INTERNAL = Column.derived(
+            Space.META,
+            "claims/{kind}/i/",
+            ColumnCodec.TEXT.describedAs("escaped label, 0, 0, beginning, digest"),
+            ENTRY,
+            "ended internal claims by their labels, the oldest first");
+
     private final Part<Datastore> store;
     private final ClaimRecords records;
     private final Column<String, Entry> byTime;
     private final Column<String, Entry> byCid;
     private final Column<String, Entry> byUser;
     private final Column<String, Entry> byLabel;
+    private final Column<String, Entry> internal;
 
     /** An ended claim. The times are in milliseconds since 1970. */
     record Entry(
@@ -131,6 +139,7 @@ final class EndIndex {
         byCid = BY_CID.with(kind);
         byUser = BY_USER.with(kind);
         byLabel = BY_LABEL.with(kind);
+        internal = INTERNAL.with(kind);
         this.records = records;
     }
 
@@ -144,6 +153,16 @@ final class EndIndex {
             keys.forEach(key -> batch.put(Space.META, key, value));
         }
         return isNew;
+    }
+
+    /** Whether an end was indexed before, perhaps under the key that it had in an earlier release. */
+    boolean knows(Claim ended) {
+        long millis = ended.endedAt().toEpochMilli();
+        return !latest(null, millis, millis)
+                .filter(entry -> entry.cid.equals(ended.cid())
+                        && entry.id.equals(ended.id().id()))
+                .take(1)
+                .isEmpty();
     }
 
     /** Stages the removal of an entry. */
@@ -160,6 +179,8 @@ final class EndIndex {
         }
         if (entry.listed) {
             keys.add(byLabel.key(ofLabel(entry.label, entry.user) + descending(entry.began) + digest));
+        } else if (!entry.label.isEmpty()) {
+            keys.add(internal.key(ofLabel(entry.label, "") + HexFormat.of().toHexDigits(entry.began) + digest));
         }
         return keys;
     }
@@ -211,6 +232,11 @@ final class EndIndex {
     /** The entries with a CID, also the internal ones. */
     Cursor<Entry> withCid(Cid cid) {
         return scan(byCid, cid + "/", cid + "/");
+    }
+
+    /** The internal entries with a label, the oldest first. */
+    Cursor<Entry> internal(String label) {
+        return scan(internal, ofLabel(label, ""), ofLabel(label, ""));
     }
 
     /** The entries that a selector matches, by label and user, and the one that began last first. */

@@ -15,10 +15,8 @@ package org.pinion.claims;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +33,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.toolkit.claim.BackupRules;
@@ -42,6 +41,7 @@ import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.ClaimRecords;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.RestoreCheck;
 import org.pinion.toolkit.job.Job;
@@ -50,8 +50,6 @@ import org.pinion.toolkit.job.JobScope;
 import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.job.internal.Dormant;
 import org.pinion.toolkit.table.Commits;
-import org.pinion.toolkit.table.RowCodec;
-import org.pinion.toolkit.table.Table;
 import org.pinion.toolkit.table.TableRows;
 
 /** The claims of one kind, which it presents to the cluster as owners of pins. Its review is dormant until the kind has a row. Thread-safe. */
@@ -64,11 +62,13 @@ final class KindLedger implements OwnerSource {
 
     private final ClaimKind kind;
     private final ClaimRecords records;
+    private final @Nullable ClaimTable table;
+    private final List<ClaimRecords.Source> sources;
     private final Ledger ledger;
     private final Parts parts;
     private final Executors executors;
     private final Part<RecordQuorum> quorum;
-    private final List<TableRows<String>> tables = new ArrayList<>();
+    private final TableRows<?> storage;
     private final Dormant<ClaimReview> review;
     private final Job job;
 
@@ -79,15 +79,14 @@ final class KindLedger implements OwnerSource {
         this.executors = executors;
         quorum = parts.of(RecordQuorum.class);
         Optional<ClaimRecords> own = kind.records();
-        records = own.isPresent() ? own.get() : StoredClaims.open(name(), parts);
+        table = own.isPresent() ? null : kind.table().orElseGet(() -> ClaimTable.open(name(), parts));
+        records = table == null ? own.orElseThrow() : new StoredClaims(kind, table);
+        sources = records.sources();
         review = new Dormant<>(() -> new ClaimReview(this));
-        for (ClaimRecords.Source source : records.sources()) {
-            // Opened again, so that the listeners end with this bundle too. Only the keys are read.
-            tables.add(Table.of(source.table().name(), RowCodec.TEXT).open(parts));
-        }
+        storage = sources.get(0).table();
         job = Job.define("claims." + name(), JobScope.ONE_PEER_PER_KEY, parts, executors)
                 .needs(
-                        tables.get(0).storage(),
+                        storage.storage(),
                         parts.of(PinOwners.class),
                         parts.of(Datastore.class),
                         parts.of(PinChanges.class))
@@ -99,9 +98,7 @@ final class KindLedger implements OwnerSource {
     private record ImportCheck(KindLedger ledger, BackupRules rules) implements RestoreCheck {
         @Override
         public List<String> tables() {
-            return ledger.records.sources().stream()
-                    .map(source -> source.table().name())
-                    .toList();
+            return rules.tables();
         }
 
         @Override
@@ -114,20 +111,33 @@ final class KindLedger implements OwnerSource {
     void start() {
         parts.provide(OwnerSource.class, this);
         kind.backup().ifPresent(rules -> parts.provide(RestoreCheck.class, new ImportCheck(this, rules)));
-        Consumer<String> wake = key -> job.wake();
-        tables.forEach(table -> table.listen(wake));
+        parts.provide(RecordListener.class, (changed, key) -> {
+            for (ClaimRecords.Source source : sources) {
+                if (source.table().name().equals(changed) && key.startsWith(source.prefix())) {
+                    job.wake();
+                }
+            }
+        });
         job.wake();
     }
 
     private Next step(JobRun run) {
-        boolean hasRecords = hasRecords();
+        if (table != null) {
+            table.convert(run::isStopping);
+            if (!table.isConverted()) {
+                return Next.NOW;
+            }
+            // From now on, the pins of a cluster without such claims cost no lookup.
+            var unused = table.hasRows();
+        }
+        boolean hasRecords = hasRecords() || (table != null && table.hasQuietWrites());
         return hasRecords || review.ifBuilt().isPresent() ? review.get().step(run, hasRecords) : Next.IDLE;
     }
 
     /** Whether one of its tables has a row. */
     boolean hasRecords() {
-        for (TableRows<String> table : tables) {
-            if (!table.isEmpty()) {
+        for (ClaimRecords.Source source : sources) {
+            if (!source.table().keys(source.prefix()).take(1).isEmpty()) {
                 return true;
             }
         }
@@ -144,6 +154,11 @@ final class KindLedger implements OwnerSource {
 
     ClaimRecords records() {
         return records;
+    }
+
+    /** Empty if its claims follow from a history. */
+    Optional<ClaimTable> table() {
+        return Optional.ofNullable(table);
     }
 
     Parts parts() {
@@ -208,7 +223,7 @@ final class KindLedger implements OwnerSource {
 
     /** False while there are no records, as with some third-party consensus. Never blocks. */
     boolean isReadable() {
-        return tables.get(0).isReadable();
+        return storage.isReadable();
     }
 
     /** See {@link Claims#review}. */
@@ -247,7 +262,9 @@ final class KindLedger implements OwnerSource {
     @Override
     public boolean hasEnded(Cid cid, String id) {
         return isReadable()
-                && records.find(cid, id).filter(claim -> !claim.isLive()).isPresent();
+                && records.find(cid, id)
+                        .filter(claim -> !claim.isLive() || claim.type() == Claim.Type.EMPTY)
+                        .isPresent();
     }
 
     @Override
@@ -265,7 +282,7 @@ final class KindLedger implements OwnerSource {
     @Override
     public void expire(Instant now, Predicate<Cid> cids) {
         Optional<ClaimReview> running = review.ifBuilt();
-        if (running.isPresent() && tables.get(0).unwritable().isEmpty()) {
+        if (running.isPresent() && storage.unwritable().isEmpty()) {
             running.get().expiry().endBefore(now, cids);
         }
     }

@@ -15,6 +15,7 @@ package org.pinion.claims;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,10 +35,14 @@ import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.spi.records.RecordCounter;
+import org.pinion.spi.records.RecordCounts;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
+import org.pinion.toolkit.claim.ClaimRow;
 import org.pinion.toolkit.claim.ClaimSelector;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.EndedOwners;
 import org.pinion.toolkit.internal.TrashReach;
@@ -46,6 +51,9 @@ import org.pinion.toolkit.table.Commit;
 
 /** The claims of all kinds that are registered on this peer. Thread-safe. */
 final class Ledger implements Claims, UsageSource, TrashReach, EndedOwners {
+    private static final RecordCounter CHARGED =
+            new RecordCounter("claim-bytes", ClaimTable.LIVE, "", ClaimRow.USER, ClaimRow.CHARGED);
+
     private final Parts parts;
     private final Map<String, KindLedger> kinds = new ConcurrentSkipListMap<>();
 
@@ -113,11 +121,12 @@ final class Ledger implements Claims, UsageSource, TrashReach, EndedOwners {
 
     @Override
     public void put(Commit commit, Claim claim) {
-        if (!(require(claim.id().kind()).records() instanceof StoredClaims stored)) {
-            throw new IllegalArgumentException(
-                    "the kind \"" + claim.id().kind() + "\" has records of its own, and writes its claims there");
-        }
-        stored.put(commit, claim);
+        String kind = claim.id().kind();
+        require(kind)
+                .table()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the kind \"" + kind + "\" has records of its own, and writes its claims there"))
+                .put(commit, ClaimRow.of(claim));
     }
 
     @Override
@@ -152,6 +161,12 @@ final class Ledger implements Claims, UsageSource, TrashReach, EndedOwners {
         }
         EndIndex index = ledger.index();
         return index.claims(index.matching(selector));
+    }
+
+    @Override
+    public Cursor<Claim> endedInternal(String kind, String label) {
+        EndIndex index = require(kind).index();
+        return index.claims(index.internal(label));
     }
 
     @Override
@@ -192,21 +207,25 @@ final class Ledger implements Claims, UsageSource, TrashReach, EndedOwners {
 
     @Override
     public Map<String, Long> bytesByUser() {
-        return anyStored().map(StoredClaims::bytesByUser).orElse(Map.of());
+        Map<String, Long> bytes = new HashMap<>();
+        counts().ifPresent(counts -> counts.counts(CHARGED).forEach((user, count) -> bytes.put(user, count.sum())));
+        bytes.remove("");
+        return bytes;
     }
 
     @Override
     public long bytesOf(String user) {
-        return anyStored().map(stored -> stored.bytesOf(user)).orElse(0L);
+        return user.isEmpty()
+                ? 0
+                : counts().map(counts -> counts.count(CHARGED, user).sum()).orElse(0L);
     }
 
-    /** The kinds that the ledger stores share one table and one counter. */
-    private Optional<StoredClaims> anyStored() {
+    /** All kinds share one counter, but each may still have to be converted. Empty if none has a claim. */
+    private Optional<RecordCounts> counts() {
         return kinds.values().stream()
-                .map(KindLedger::records)
-                .filter(StoredClaims.class::isInstance)
-                .map(StoredClaims.class::cast)
-                .filter(StoredClaims::mayHaveRows)
-                .findFirst();
+                .flatMap(kind -> kind.table().stream())
+                .filter(ClaimTable::hasRows)
+                .map(ClaimTable::counts)
+                .reduce((first, same) -> first);
     }
 }

@@ -215,8 +215,9 @@ final class PluginChanges {
 
     private PluginRevision write(Caller caller, String name, @Nullable PluginRelease release) {
         String id = store.history(name).nextId(executors.random().nextInt());
-        return store.put(new PluginRevision(
-                name, id, release, services.participation().self().peer(), caller.user(), Rollout.NEW, false));
+        return services.pins()
+                .add(new PluginRevision(
+                        name, id, release, services.participation().self().peer(), caller.user(), Rollout.NEW, false));
     }
 
     /** See {@link org.pinion.spi.access.internal.SealedValues#reseal}. The row of a running rollout belongs to the coordinator, and stays. */

@@ -15,7 +15,6 @@ package org.pinion.plugins;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.table.RowCodec;
@@ -49,20 +48,6 @@ final class PluginStore {
 
     TableRows<PluginRevision> rows() {
         return rows;
-    }
-
-    /** False if no revision has this file. Never blocks. */
-    boolean mayHave(Cid file) {
-        return !view.isLoaded() || view.rows().values().stream().anyMatch(one -> has(one, file));
-    }
-
-    Stream<PluginRevision> revisionsOf(Cid file) {
-        return all().filter(one -> has(one, file));
-    }
-
-    private static boolean has(PluginRevision revision, Cid file) {
-        PluginRelease release = revision.release();
-        return release != null && release.cid().equals(file);
     }
 
     Stream<PluginRevision> all() {

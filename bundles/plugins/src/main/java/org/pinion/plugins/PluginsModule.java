@@ -39,7 +39,7 @@ record PluginsModule(
         PluginStore store = new PluginStore(parts, executors);
         PluginServices services = new PluginServices(
                 store,
-                new PluginPins(store, parts),
+                new PluginPins(store, parts, executors.clock()),
                 new PluginFolder(peer, parts),
                 new Participation(self, parts),
                 new ReadinessCheck(parts, executors),

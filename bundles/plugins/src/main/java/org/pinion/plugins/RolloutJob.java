@@ -53,10 +53,11 @@ final class RolloutJob {
         Next next = Next.IDLE;
         for (String name : store.names()) {
             PluginHistory history = store.history(name);
+            services.pins().settle(history);
             PluginRevision unfinished = history.unfinished().orElse(null);
             if (unfinished == null) {
                 next = next.orSooner(catchUp(name, run, (member, applied) -> {}) ? LATER : SOON);
-                services.pins().release(history);
+
             } else {
                 run.progress(unfinished.label());
                 new Attempt(unfinished, run).advance();

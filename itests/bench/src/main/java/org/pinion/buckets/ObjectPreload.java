@@ -13,6 +13,7 @@
  */
 package org.pinion.buckets;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -33,16 +34,20 @@ import org.pinion.json.document.Documents;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.consensus.internal.PinVersions;
+import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommit.Write;
+import org.pinion.state.ProtobufPinCodec;
 import org.pinion.toolkit.claim.ClaimEnd;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /** Makes the commits and pins of one bucket, for a benchmark's stopped peers. It is in this package to use the real rows. */
 public final class ObjectPreload {
+    private static final String PREFIX = ObjectRows.KIND + "/";
     private static final int MIN_COPIES = 2;
     private static final int MAX_COPIES = 3;
 
@@ -77,7 +82,7 @@ public final class ObjectPreload {
                 .name("bucket " + bucket.bucket().name())
                 .replication(MIN_COPIES, MAX_COPIES)
                 .build();
-        PinOwner owner = new PinOwner(ObjectRecords.idOf(version.ownerKey()), "", terms, "an object");
+        PinOwner owner = new PinOwner(new OwnerId(ObjectRows.KIND, version.claimId()), "", terms, "an object");
         Pin pin = PinDerivation.derive(
                 new Ownership(PinVersions.of(cid, null), null, List.of(owner), Map.of(), false),
                 Pin.of(cid, terms).withTimestamp(Instant.now()),
@@ -95,11 +100,14 @@ public final class ObjectPreload {
             writes.addAll(begin(version));
         }
         if (ended != null) {
-            writes.add(new Write(BucketTables.KEYS, ended.rowKey(), null));
+            writes.add(new Write(ClaimTable.LIVE, PREFIX + ended.rowKey(), null));
             ClaimEnd end =
                     new ClaimEnd(Instant.now(), cid == null ? ClaimEnd.Reason.DELETED : ClaimEnd.Reason.REPLACED);
-            writes.add(put(BucketTables.ENDS, ended.ownerKey(), OwnerEndRow.of(end, ended)));
-            writes.add(new Write(BucketTables.OWNERS, ended.ownerKey(), null));
+            writes.add(new Write(
+                    ClaimTable.ENDS,
+                    PREFIX + ended.claimKey(),
+                    ObjectRows.of(ended).withEnd(end).encode(ProtobufPinCodec::new)));
+            writes.add(new Write(ClaimTable.PLACES, PREFIX + ended.claimKey(), null));
         }
         return writes.isEmpty() ? Optional.empty() : Optional.of(commit(writes));
     }
@@ -127,8 +135,14 @@ public final class ObjectPreload {
 
     private static List<Write> begin(ObjectVersion version) {
         return List.of(
-                put(BucketTables.KEYS, version.rowKey(), version),
-                put(BucketTables.OWNERS, version.ownerKey(), OwnerRow.of(version)));
+                new Write(
+                        ClaimTable.LIVE,
+                        PREFIX + version.rowKey(),
+                        ObjectRows.of(version).encode(ProtobufPinCodec::new)),
+                new Write(
+                        ClaimTable.PLACES,
+                        PREFIX + version.claimKey(),
+                        version.rowKey().getBytes(StandardCharsets.UTF_8)));
     }
 
     private static Write put(String table, String key, Record row) {

@@ -46,8 +46,11 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.records.ClusterRecord;
+import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
 import org.pinion.spi.records.RecordQuorum;
@@ -193,6 +196,22 @@ final class BucketCluster implements AutoCloseable {
 
     List<Cid> pins() {
         return cluster.peer(0).operator().list().stream().map(Pin::cid).toList();
+    }
+
+    /** The keys of the objects' rows in one of the tables of claims. */
+    List<String> rows(int peer, String table) {
+        return cluster.peer(peer)
+                .get(ClusterRecords.class)
+                .scan(table, ObjectRows.KIND + "/")
+                .map(ClusterRecord::key)
+                .take(Integer.MAX_VALUE);
+    }
+
+    /** What counts against a user's quota. */
+    long chargedBytes(int peer, String user) {
+        return cluster.peer(peer).process().all(UsageSource.class).stream()
+                .mapToLong(source -> source.bytesOf(user))
+                .sum();
     }
 
     BucketTables tables(int peer) {

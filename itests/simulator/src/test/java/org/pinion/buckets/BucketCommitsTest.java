@@ -57,7 +57,7 @@ class BucketCommitsTest {
 
     private static List<String> writes(RecordCommit commit) {
         return commit.writes().stream()
-                .filter(write -> write.table().startsWith("bucket"))
+                .filter(write -> write.table().contains("claim"))
                 .map(write -> (write.value() == null ? "delete " : "put ") + write.table())
                 .toList();
     }
@@ -69,21 +69,22 @@ class BucketCommitsTest {
         buckets.put(1, "a", 1);
         buckets.put(1, "b", 2);
 
-        buckets.put(0, "a", 3);
+        buckets.letPinsFollow();
+        buckets.upload(0, "a", 3);
         buckets.open(0).remove(List.of("a", "b"));
 
         assertThat(commits).hasSize(2).allMatch(commit -> commit.durability() == RecordCommit.Durability.MAJORITY);
         assertThat(writes(commits.get(0)))
                 .containsExactly(
-                        "put bucket-keys",
-                        "put bucket-owners",
-                        "delete bucket-keys",
-                        "put bucket-ends",
-                        "delete bucket-owners");
+                        "put live-claims",
+                        "put claim-places",
+                        "delete live-claims",
+                        "delete claim-places",
+                        "put ended-claims");
         assertThat(commits.get(0).conditions()).hasSize(mode == SimulatedCluster.Mode.RAFT ? 1 : 0);
         assertThat(writes(commits.get(1)))
                 .hasSize(6)
-                .containsOnly("delete bucket-keys", "put bucket-ends", "delete bucket-owners");
+                .containsOnly("delete live-claims", "put ended-claims", "delete claim-places");
     }
 
     @Test

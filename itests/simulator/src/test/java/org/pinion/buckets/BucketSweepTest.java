@@ -36,6 +36,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.records.RecordCommits;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /** The sweep follows the changes, and nothing reads all records of buckets. */
 class BucketSweepTest {
@@ -55,11 +56,11 @@ class BucketSweepTest {
     /** Collects the records of versions and owners that any peer scans from now on. */
     private void watchScans() {
         // The ledger reads the first owner to see whether the table is empty.
-        String first = buckets.tables(0).owners().keys("").take(1).get(0);
+        String first = buckets.rows(0, ClaimTable.PLACES).get(0);
         cluster.peers.forEach(peer -> peer.onScannedRow = row -> {
             String key = new String(row.key(), StandardCharsets.UTF_8);
-            if (key.contains(BucketTables.KEYS + '\0')
-                    || (key.contains(BucketTables.OWNERS + '\0') && !key.endsWith(first))) {
+            if (key.contains(ClaimTable.LIVE + '\0')
+                    || (key.contains(ClaimTable.PLACES + '\0') && !key.endsWith(first))) {
                 scanned.add(key);
             }
         });
@@ -135,13 +136,13 @@ class BucketSweepTest {
         cluster.settle();
         buckets.cluster.skip(Duration.ofDays(29));
         cluster.run(Duration.ofMinutes(10));
-        assertThat(buckets.tables(2).ends().keys("").take(10))
-                .as("one end of the object, and two of the part")
-                .hasSize(3);
+        assertThat(buckets.rows(2, ClaimTable.ENDS))
+                .as("the ends of the object and of the part")
+                .hasSize(2);
         buckets.cluster.skip(Duration.ofDays(2));
         cluster.run(Duration.ofMinutes(10));
 
-        assertThat(buckets.tables(2).ends().isEmpty()).isTrue();
+        assertThat(buckets.rows(2, ClaimTable.ENDS).isEmpty()).isTrue();
         assertNoTasks();
         assertThat(buckets.read(0, "a")).isEqualTo(2);
     }
@@ -169,7 +170,7 @@ class BucketSweepTest {
         cluster.run(Duration.ofMinutes(15));
 
         assertThat(buckets.pins()).isEmpty();
-        assertThat(buckets.tables(1).owners().isEmpty()).isTrue();
+        assertThat(buckets.rows(1, ClaimTable.PLACES).isEmpty()).isTrue();
     }
 
     @Test
@@ -190,7 +191,7 @@ class BucketSweepTest {
         cluster.settle();
         cluster.skip(Duration.ofDays(31));
         cluster.run(Duration.ofMinutes(10));
-        assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
+        assertThat(buckets.rows(0, ClaimTable.ENDS).isEmpty()).isTrue();
 
         watchScans();
         buckets.restart(1);
@@ -211,7 +212,7 @@ class BucketSweepTest {
         buckets.cluster.skip(Duration.ofDays(31));
         cluster.run(Duration.ofMinutes(10));
 
-        assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
+        assertThat(buckets.rows(0, ClaimTable.ENDS).isEmpty()).isTrue();
         assertNoTasks();
     }
 
@@ -225,10 +226,10 @@ class BucketSweepTest {
         buckets.cluster.skip(Duration.ofDays(31));
 
         cluster.run(Duration.ofMinutes(10));
-        assertThat(buckets.tables(0).ends().isEmpty()).isFalse();
+        assertThat(buckets.rows(0, ClaimTable.ENDS).isEmpty()).isFalse();
         isBehind.set(false);
         cluster.run(Duration.ofMinutes(10));
-        assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
+        assertThat(buckets.rows(0, ClaimTable.ENDS).isEmpty()).isTrue();
     }
 
     @Test

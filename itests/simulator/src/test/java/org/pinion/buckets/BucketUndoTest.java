@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,12 +41,9 @@ import org.pinion.itests.simulator.SimulatedClient;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.itests.testkit.fakes.TestFolder;
-import org.pinion.json.document.DocumentField;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.endpoint.EndpointProvider;
-import org.pinion.toolkit.table.RowCodec;
-import org.pinion.toolkit.table.Table;
 
 /** The trash lists, restores and erases objects by their keys. */
 @Tag("slow")
@@ -369,27 +365,5 @@ class BucketUndoTest {
         assertThatThrownBy(() -> buckets.put(0, "new", 2))
                 .hasMessageContainingAll("the trash holds 1 pin", "trash empty");
         assertThat(restore("pin=photos/deleted")).singleElement().asString().startsWith("restored");
-    }
-
-    /** The row as peers of 0.3.0 declare it. */
-    record EarlierEnd(
-            Instant ended,
-            @DocumentField(optional = true) @Nullable ObjectVersion entry) {}
-
-    @Test
-    void endsAreReadInBothDirectionsBetweenReleases() {
-        start(SimulatedCluster.Mode.CRDT);
-        buckets.put(0, "a", 1);
-        delete("a");
-        var earlier = Table.of(BucketTables.ENDS, RowCodec.json(EarlierEnd.class))
-                .open(cluster.peer(0).process().parts);
-        var end = earlier.entries("").take(1).get(0);
-        assertThat(end.getValue().entry()).extracting(ObjectVersion::label).isEqualTo("photos/a");
-
-        earlier.put(end.getKey(), end.getValue());
-        cluster.settle();
-
-        assertThat(restoreAs(ADA, "pin=photos").get(0)).contains("role manage");
-        assertThat(restore("pin=photos")).singleElement().asString().startsWith("restored photos/a");
     }
 }

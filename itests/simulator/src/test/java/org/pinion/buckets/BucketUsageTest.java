@@ -48,6 +48,7 @@ import org.pinion.spi.adder.AddTarget;
 import org.pinion.spi.adder.TargetedAdder;
 import org.pinion.spi.endpoint.EndpointProvider;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.table.Commit;
 
 /** Counters, and the quota under concurrent writes. Every object has 1,000 bytes. */
@@ -116,6 +117,7 @@ class BucketUsageTest {
                     .remove(IntStream.rangeClosed(1, 12)
                             .mapToObj(number -> "key" + number)
                             .toList());
+            peer.operator().lines("TrashEmpty");
         }
     }
 
@@ -128,7 +130,7 @@ class BucketUsageTest {
 
         cluster.settle();
         assertThat(buckets.pins()).hasSize(4);
-        assertThat(buckets.tables(0).ends().keys("").take(1)).isEmpty();
+        assertThat(buckets.rows(0, ClaimTable.ENDS)).isEmpty();
         assertThat(cluster.peers).allMatch(holder -> holder.node.receipts.list().isEmpty());
     }
 
@@ -188,6 +190,7 @@ class BucketUsageTest {
         Upload aborted = bucket.beginUpload("large", Map.of());
         List<StoredObject> released = List.of(bucket.putPart(aborted, 1, BucketCluster.content(1)));
         bucket.abort(aborted);
+        peer.operator().lines("TrashEmpty", "user=ada");
         Upload upload = bucket.beginUpload("large", Map.of());
         List<StoredObject> parts = List.of(bucket.putPart(upload, 1, BucketCluster.content(2)));
 
@@ -197,7 +200,7 @@ class BucketUsageTest {
 
         assertThat(buckets.read(1, "large")).isEqualTo(2);
         assertThat(bucket.findUpload("large", upload.id())).isEmpty();
-        assertThat(new BucketUsage(buckets.tables(0)).bytesOf("ada")).isEqualTo(1000);
+        assertThat(buckets.chargedBytes(0, "ada")).isEqualTo(1000);
     }
 
     @Test

@@ -46,6 +46,7 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.records.RecordCommits;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /** Lifecycle rules end what is due by the agreed time, and nothing else. The simulation begins at midnight, so a rule of one day acts after two. */
 class LifecycleTest {
@@ -196,7 +197,7 @@ class LifecycleTest {
     private void duringTheExpiry(Runnable meanwhile) {
         AtomicBoolean isPending = new AtomicBoolean(true);
         IntStream.range(0, 3)
-                .forEach(peer -> buckets.beforeCommit(peer, BucketTables.ENDS, () -> {
+                .forEach(peer -> buckets.beforeCommit(peer, ClaimTable.ENDS, () -> {
                     if (isPending.getAndSet(false)) {
                         meanwhile.run();
                     }
@@ -326,7 +327,7 @@ class LifecycleTest {
         List<String> scanned = new ArrayList<>();
         cluster.peer(peer).onScannedRow = row -> {
             String key = new String(row.key(), StandardCharsets.UTF_8);
-            if (key.contains(BucketTables.KEYS + '\0')) {
+            if (key.contains(ClaimTable.LIVE + '\0')) {
                 scanned.add(key);
             }
         };

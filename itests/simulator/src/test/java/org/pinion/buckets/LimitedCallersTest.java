@@ -46,6 +46,7 @@ import org.pinion.itests.simulator.SimulatedCluster.Mode;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.names.ObjectNames;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /** A caller who is limited to prefixes reaches no other key, and the role add destroys nothing. */
 class LimitedCallersTest {
@@ -196,13 +197,13 @@ class LimitedCallersTest {
         assertDenied(() -> open(ADDER).setTags("a", Map.of("a", "b")));
 
         assertThat(buckets.open(2).find("a")).contains(first);
-        assertThat(buckets.tables(1).ends().isEmpty()).isTrue();
+        assertThat(buckets.rows(1, ClaimTable.ENDS).isEmpty()).isTrue();
     }
 
     @Test
     void aRepetitionThatTheFirstWriteOvertakesSucceedsUnlessItHasACondition() {
         buckets = new BucketCluster(Mode.RAFT, 1);
-        buckets.beforeCommit(1, BucketTables.KEYS, () -> buckets.put(0, "a", 1));
+        buckets.beforeCommit(1, ClaimTable.LIVE, () -> buckets.put(0, "a", 1));
 
         assertThat(open(ADDER)
                         .put("a", content(1).withAttributes(Map.of("type", "other")), NONE)

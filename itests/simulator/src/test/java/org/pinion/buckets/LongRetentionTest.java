@@ -32,6 +32,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /** Keys, versions and requests stay in the trash for its whole retention, whatever the clocks do. */
 class LongRetentionTest {
@@ -113,7 +114,7 @@ class LongRetentionTest {
         assertAllReturns();
 
         pass(retention + 1);
-        assertThat(cluster.peer(0).get(ClusterRecords.class).tables()).doesNotContain("bucket-ends", "request-ends");
+        assertThat(cluster.peer(0).get(ClusterRecords.class).tables()).doesNotContain(ClaimTable.ENDS);
     }
 
     @Test
@@ -127,9 +128,12 @@ class LongRetentionTest {
         cluster.skip(Duration.ofHours(1));
         cluster.run(Duration.ofMinutes(10));
 
-        assertThat(cluster.peer(0).get(ClusterRecords.class).tables())
-                .doesNotContain("bucket-ends")
-                .contains("request-ends");
+        assertThat(buckets.rows(0, ClaimTable.ENDS)).isEmpty();
+        assertThat(cluster.peer(0)
+                        .get(ClusterRecords.class)
+                        .scan(ClaimTable.ENDS, "request/")
+                        .take(1))
+                .isNotEmpty();
         assertThat(buckets.localRows(0, "claims/object/")).containsExactly("claims/object/place");
         operator().lines("SetPolicy", "key=" + RETENTION, "value=100h");
         cluster.settle();
@@ -156,9 +160,9 @@ class LongRetentionTest {
 
         pass(35);
 
-        assertThat(buckets.tables(0).ends().isEmpty()).isFalse();
+        assertThat(buckets.rows(0, ClaimTable.ENDS).isEmpty()).isFalse();
         pass(11);
-        assertThat(buckets.tables(0).ends().isEmpty()).isTrue();
+        assertThat(buckets.rows(0, ClaimTable.ENDS).isEmpty()).isTrue();
     }
 
     @ParameterizedTest
@@ -231,7 +235,7 @@ class LongRetentionTest {
         assertThat(ada.list()).map(Pin::cid).contains(pin(10, "").cid());
 
         pass(31);
-        assertThat(cluster.peer(0).get(ClusterRecords.class).tables()).doesNotContain("bucket-ends");
+        assertThat(buckets.rows(0, ClaimTable.ENDS)).isEmpty();
     }
 
     @Test

@@ -33,6 +33,7 @@ import org.pinion.buckets.api.Precondition;
 import org.pinion.buckets.api.StoredObject;
 import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.itests.simulator.SimulatedCluster.Mode;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /** A change of tags and a conditional deletion apply only to the version that they have seen. */
 class ObjectChangesTest {
@@ -70,7 +71,7 @@ class ObjectChangesTest {
         assertThat(object().content().tags()).isEqualTo(TAGS);
         assertThat(buckets.trash(1)).isEmpty();
         assertThat(buckets.pins()).containsExactly(content(1).cid());
-        assertThat(new BucketUsage(buckets.tables(0)).bytesOf("ada")).isEqualTo(1000);
+        assertThat(buckets.chargedBytes(0, "ada")).isEqualTo(1000);
         assertThat(cluster.peer(2).operator().column("objects", "BucketList")).containsExactly("1");
         assertRefused(BucketException.Reason.NO_SUCH_KEY, () -> buckets.open(0).setTags("missing", TAGS));
         assertThatThrownBy(() -> buckets.open(0).setTags("a", Map.of("long", "x".repeat(40_000))))
@@ -83,7 +84,7 @@ class ObjectChangesTest {
     void tagsDoNotBeatAConcurrentWrite(Mode mode, int minutesAhead) {
         start(mode);
         cluster.peer(0).clockOffset = Duration.ofMinutes(minutesAhead);
-        buckets.beforeCommit(0, BucketTables.KEYS, () -> buckets.put(1, "a", 2));
+        buckets.beforeCommit(0, ClaimTable.LIVE, () -> buckets.put(1, "a", 2));
 
         buckets.open(0).setTags("a", TAGS);
 
@@ -91,14 +92,14 @@ class ObjectChangesTest {
         cluster.run(Duration.ofMinutes(5));
         assertThat(buckets.read(2, "a")).isEqualTo(2);
         assertThat(buckets.pins()).containsExactly(content(2).cid());
-        assertThat(buckets.tables(2).keys().keys("").take(5)).hasSize(1);
+        assertThat(buckets.rows(2, ClaimTable.LIVE)).hasSize(1);
     }
 
     @ParameterizedTest
     @EnumSource(Mode.class)
     void tagsDoNotBringBackWhatIsDeletedConcurrently(Mode mode) {
         start(mode);
-        buckets.beforeCommit(0, BucketTables.KEYS, () -> buckets.open(1).remove(List.of("a")));
+        buckets.beforeCommit(0, ClaimTable.LIVE, () -> buckets.open(1).remove(List.of("a")));
 
         if (mode == Mode.RAFT) {
             assertRefused(
@@ -110,14 +111,14 @@ class ObjectChangesTest {
         assertThat(buckets.read(2, "a")).isZero();
         cluster.run(Duration.ofMinutes(5));
         assertThat(buckets.pins()).isEmpty();
-        assertThat(buckets.tables(2).keys().isEmpty()).isTrue();
+        assertThat(buckets.rows(2, ClaimTable.LIVE).isEmpty()).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource(Mode.class)
     void concurrentTagsKeepTheObjectAndReturnWithIt(Mode mode) {
         start(mode);
-        buckets.beforeCommit(0, BucketTables.KEYS, () -> buckets.open(1).setTags("a", Map.of("other", "1")));
+        buckets.beforeCommit(0, ClaimTable.LIVE, () -> buckets.open(1).setTags("a", Map.of("other", "1")));
         buckets.open(0).setTags("a", TAGS);
         cluster.run(Duration.ofMinutes(5));
         assertThat(object().content().tags()).isEqualTo(TAGS);
@@ -136,7 +137,7 @@ class ObjectChangesTest {
     @Test
     void underRaftTheConditionOfADeletionHoldsAtItsCommit() {
         start(Mode.RAFT);
-        buckets.beforeCommit(0, BucketTables.KEYS, () -> buckets.put(1, "a", 2));
+        buckets.beforeCommit(0, ClaimTable.LIVE, () -> buckets.put(1, "a", 2));
 
         assertRefused(
                 BucketException.Reason.PRECONDITION_FAILED,

@@ -34,6 +34,7 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.TrackerStatus;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.internal.NodeReceipts;
 import org.pinion.toolkit.internal.UserTrash;
 
@@ -76,7 +77,8 @@ class ObjectCountsTest {
     }
 
     private static boolean namesTheObject(byte[] bytes) {
-        return Stream.of(text(CONTENT.bytes()), CONTENT.toString(), KEY).anyMatch(text(bytes)::contains);
+        return Stream.of(text(CONTENT.bytes()), CONTENT.toString(), ClaimTable.keyOf(CONTENT, ""), KEY)
+                .anyMatch(text(bytes)::contains);
     }
 
     @Test

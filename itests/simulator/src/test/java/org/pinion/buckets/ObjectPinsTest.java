@@ -39,6 +39,7 @@ import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.OwnerSource;
 import org.pinion.spi.records.RecordListener;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.internal.UserTrash;
 
 /** Under Raft, a pin begins and ends in the entry of its only object. */
@@ -74,6 +75,9 @@ class ObjectPinsTest {
 
     @Test
     void anUploadIsOneEntryThatNoPeerReviews() {
+        // The first write declares the policies of the tables.
+        buckets.upload(1, "other", 9);
+        cluster.run(IDLE);
         List<String> reviews = new ArrayList<>();
         for (SimulatedPeer peer : cluster.peers) {
             peer.process().parts.provide(RecordListener.class, (table, key) -> reviews.add(table));
@@ -238,7 +242,7 @@ class ObjectPinsTest {
     void aDeletionLeavesThePinToAnEqualObjectThatIsWrittenMeanwhile() {
         buckets.upload(0, "a", 1);
         cluster.run(IDLE);
-        buckets.beforeCommit(1, BucketTables.ENDS, () -> {
+        buckets.beforeCommit(1, ClaimTable.ENDS, () -> {
             buckets.upload(0, "b", 1);
             cluster.run(Duration.ofSeconds(3));
         });
@@ -255,7 +259,7 @@ class ObjectPinsTest {
         cluster.run(IDLE);
         buckets.beforeCommit(
                 1,
-                BucketTables.ENDS,
+                ClaimTable.ENDS,
                 () -> SimulatedCluster.await(cluster.peer(0).get(Pinset.class).pin(Pin.of(FIRST, PinOptions.NONE))));
 
         buckets.open(1).remove(List.of("a"));
@@ -269,7 +273,7 @@ class ObjectPinsTest {
     void anUploadKeepsTheOperatorWhoPinsItsContentMeanwhile() {
         buckets.beforeCommit(
                 1,
-                BucketTables.KEYS,
+                ClaimTable.LIVE,
                 () -> SimulatedCluster.await(cluster.peer(0).get(Pinset.class).pin(Pin.of(FIRST, PinOptions.NONE))));
 
         buckets.upload(1, "a", 1);
@@ -282,7 +286,7 @@ class ObjectPinsTest {
 
     @Test
     void anUploadGetsTheCopiesThatItsBucketGetsMeanwhile() {
-        buckets.beforeCommit(1, BucketTables.KEYS, () -> {
+        buckets.beforeCommit(1, ClaimTable.LIVE, () -> {
             buckets.open(0).setCopies(3, 3);
             cluster.run(Duration.ofSeconds(20));
         });
@@ -303,7 +307,7 @@ class ObjectPinsTest {
             cluster.run(Duration.ofSeconds(20));
         };
         if (isMeanwhile) {
-            buckets.beforeCommit(1, BucketTables.KEYS, setRule);
+            buckets.beforeCommit(1, ClaimTable.LIVE, setRule);
         } else {
             setRule.run();
         }

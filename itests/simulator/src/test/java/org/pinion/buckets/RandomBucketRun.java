@@ -32,6 +32,9 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.internal.ObjectCount;
+import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.claim.ClaimRow;
+import org.pinion.toolkit.claim.ClaimTable;
 
 /** One seed of concurrent requests for a few keys, through {@link MajorityFaults}. Even seeds run CRDT, and odd ones Raft. */
 final class RandomBucketRun {
@@ -222,8 +225,22 @@ final class RandomBucketRun {
 
     private void checkRecords(SimulatedPeer member, boolean endsOrphans) {
         BucketReader records = buckets.tables(member.index).local();
-        List<ObjectVersion> versions = SimulatedCluster.drain(records.keys().scan(""));
-        List<OwnerRow> owners = SimulatedCluster.drain(records.owners().scan(""));
+        List<ObjectVersion> versions = SimulatedCluster.drain(records.scan("o", ""));
+        List<ClaimRow> claims = SimulatedCluster.drain(records.claims().rows("", ""));
+        List<ClaimRow> owners = claims.stream()
+                .filter(row -> row.claim().type() != Claim.Type.EMPTY)
+                .toList();
+        assertThat(buckets.rows(member.index, ClaimTable.PLACES))
+                .as("the places at %s", member)
+                .containsExactlyInAnyOrderElementsOf(claims.stream()
+                        .map(row -> ObjectRows.KIND + "/" + row.claim().key())
+                        .toList());
+        assertThat(claims)
+                .allMatch(row -> records.claims()
+                        .find(row.claim().key())
+                        .orElseThrow()
+                        .place()
+                        .equals(row.place()));
         List<ObjectVersion> pinned =
                 versions.stream().filter(ObjectVersion::hasPin).toList();
         assertThat(versions)
@@ -233,22 +250,22 @@ final class RandomBucketRun {
                 .doesNotHaveDuplicates();
         assertThat(owners)
                 .as("the owners at %s", member)
-                .filteredOn(owner -> endsOrphans || records.hasVersion(owner.slot(), owner.key()))
+                .filteredOn(owner -> endsOrphans || !owner.place().startsWith(ObjectRows.PENDING))
+                .extracting(owner -> owner.claim().key())
                 .containsExactlyInAnyOrderElementsOf(
-                        pinned.stream().map(OwnerRow::of).toList());
+                        pinned.stream().map(ObjectVersion::claimKey).toList());
         assertThat(member.operator().list().stream().map(Pin::cid))
                 .as("the pins at %s", member)
                 .filteredOn(cid -> !hasUnknownOwner(records, cid))
-                .containsExactlyInAnyOrderElementsOf(owners.stream()
-                        .map(owner -> OwnerRow.cidOf(owner.key()))
-                        .toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        owners.stream().map(owner -> owner.claim().cid()).toList());
         pinned.forEach(version -> assertThat(cluster.content.holders(version.cid()))
                 .as("the holders of %s", version.object().content().etag())
                 .hasSizeGreaterThanOrEqualTo(Math.min(2, cluster.peers.size() - 1)));
         checkCounters(member, versions, owners);
     }
 
-    private void checkCounters(SimulatedPeer member, List<ObjectVersion> versions, List<OwnerRow> owners) {
+    private void checkCounters(SimulatedPeer member, List<ObjectVersion> versions, List<ClaimRow> owners) {
         BucketReader records = buckets.tables(member.index).local();
         BucketUsage usage = new BucketUsage(buckets.tables(member.index));
         long bytes = versions.stream()
@@ -261,9 +278,9 @@ final class RandomBucketRun {
                                 records.buckets().scan("").take(1).get(0).bucket())))
                 .as("the counters at %s", member)
                 .containsOnly(new ObjectCount(versions.size(), bytes));
-        assertThat(usage.bytesOf("ada"))
+        assertThat(buckets.chargedBytes(member.index, "ada"))
                 .as("the owned bytes at %s", member)
-                .isEqualTo(owners.stream().mapToLong(OwnerRow::bytes).sum());
+                .isEqualTo(owners.stream().mapToLong(ClaimRow::chargedBytes).sum());
     }
 
     /** A removed peer's pin can outlast the record of its unfinished write. An owner that is not known to have ended keeps its pin. */
@@ -271,12 +288,12 @@ final class RandomBucketRun {
         SimulatedPeer writer = requests.unfinished.get(cid);
         return writer != null
                 && !faults.staying().contains(writer)
-                && Stream.of(records.owners(), records.ends())
-                        .allMatch(table -> table.keys(cid + "/").take(1).isEmpty());
+                && records.claims().withCid(cid, "").take(1).isEmpty()
+                && !records.claims().hasEnds(cid);
     }
 
     private void checkNothingRemains(SimulatedPeer member, boolean endsOrphans) {
-        assertThat(buckets.tables(member.index).ends().keys("").take(3))
+        assertThat(buckets.rows(member.index, ClaimTable.ENDS))
                 .as("the ends at %s", member)
                 .isEmpty();
         assertThat(buckets.tasks(member.index))

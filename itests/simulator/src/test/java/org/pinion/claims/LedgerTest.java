@@ -28,6 +28,7 @@ import org.pinion.spi.access.internal.UsageSource;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.Table;
 
@@ -132,12 +133,12 @@ class LedgerTest extends NotesFixture {
 
         cluster.skip(mode == SimulatedCluster.Mode.RAFT ? Duration.ofHours(23) : Duration.ofDays(29));
         cluster.run(Duration.ofMinutes(5));
-        assertThat(records("claim-ends")).hasSize(3);
+        assertThat(records(ClaimTable.ENDS)).hasSize(3);
         assertThat(records("claim-erasures")).isNotEmpty();
 
         cluster.skip(Duration.ofDays(2));
         cluster.run(Duration.ofMinutes(6));
-        assertThat(records("claim-ends")).isEmpty();
+        assertThat(records(ClaimTable.ENDS)).isEmpty();
         assertThat(records("claim-erasures")).isEmpty();
         assertThat(List.of(0, 1, 2))
                 .allSatisfy(peer -> assertThat(localRows(peer)).containsExactly("claims/note/place"));

@@ -56,7 +56,8 @@ class ReviewCostTest extends NotesFixture {
     void aClaimAndItsPinAreReviewedOnce(SimulatedCluster.Mode mode) {
         start(mode);
         write("first", 1);
-        cluster.run(Duration.ofMinutes(2));
+        // The job also looks once a minute, which could be between the claim and its pin.
+        cluster.run(Duration.ofSeconds(150));
         countReadsAt(cluster.peer(1));
 
         write("second", 2);

@@ -14,8 +14,8 @@
 package org.pinion.spi.records;
 
 /**
- * Declares sums over a table whose values are JSON objects. It is data instead of code, so that the sums stay right while the table's bundle is
- * stopped. A field is a path of keys joined with dots, such as {@code content.size}. Rows that are no JSON or lack the group are not counted.
+ * Declares sums over a table whose values are JSON objects or dag-cbor maps. It is data instead of code, so that the sums stay right while the table's bundle is
+ * stopped. A field is a path of keys joined with dots, such as {@code content.size}. Rows that are neither or lack the group are not counted.
  *
  * @param name identifies the counter on a peer, in the form of a table's name
  * @param table the table

@@ -13,6 +13,7 @@
  */
 package org.pinion.toolkit.claim;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.pinion.spi.flow.Cursor;
@@ -23,6 +24,9 @@ import org.pinion.spi.records.ClusterRecord;
  * imported or left out together, such as those of one key. Any thread; blocks.
  */
 public interface BackupRules {
+    /** The tables that an import must not write without these rules. Never blocks. */
+    List<String> tables();
+
     /**
      * The claims that were current when the backup was made.
      *

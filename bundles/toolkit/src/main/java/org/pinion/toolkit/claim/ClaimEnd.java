@@ -14,6 +14,8 @@
 package org.pinion.toolkit.claim;
 
 import java.time.Instant;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** When and why a {@link Claim} ended. The time is that of the peer which ended it. */
 public record ClaimEnd(Instant time, Reason reason) {
@@ -33,6 +35,14 @@ public record ClaimEnd(Instant time, Reason reason) {
         FAILED,
         /** Its record does not say why. */
         UNKNOWN;
+
+        /** The reason with a stored name; {@link #UNKNOWN} if there is none. */
+        public static Reason named(@Nullable String name) {
+            return Stream.of(values())
+                    .filter(known -> known.name().equals(name))
+                    .findFirst()
+                    .orElse(UNKNOWN);
+        }
 
         /** Whether the claim's own user may undo such an end. The others need the role manage. */
         public boolean isUsersOwn() {

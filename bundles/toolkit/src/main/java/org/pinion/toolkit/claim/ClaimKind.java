@@ -17,17 +17,33 @@ import java.util.List;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerSource;
 
 /**
  * Registered as a service, it supplies the rules for one kind of claim. The ledger then registers the kind's {@link OwnerSource}, so the feature
- * must not. While either bundle is stopped, the claims keep their pins. Any thread; the first three methods never block.
+ * must not. While either bundle is stopped, the claims keep their pins. Any thread; the methods that return constants never block.
  */
 public interface ClaimKind {
     /** Constant. */
     Traits traits();
 
-    /** Constant. Empty if the ledger stores the claims, which the feature then begins with {@link Claims#put}. */
+    /** Constant. The table to which the feature writes its claims. If there is none, the ledger opens one for {@link Claims#put}. */
+    default Optional<ClaimTable> table() {
+        return Optional.empty();
+    }
+
+    /** A stored claim with what follows from the feature's other records, such as the terms of its bucket. */
+    default Claim present(ClaimRow row) {
+        return row.claim();
+    }
+
+    /** As {@link Claims#live}, for a kind whose places or indexes lead to a label. Empty if the ledger has to read all its rows. */
+    default Optional<Cursor<Claim>> live(ClaimSelector selector) {
+        return Optional.empty();
+    }
+
+    /** Constant. Present if the claims are in no {@link ClaimTable}, because they follow from a history of the feature's own. */
     default Optional<ClaimRecords> records() {
         return Optional.empty();
     }

@@ -26,7 +26,7 @@ import org.pinion.toolkit.table.Commit;
 import org.pinion.toolkit.table.TableRows;
 
 /**
- * Presents the tables of a feature as claims, for a feature whose own rows say what it keeps. The ledger decides when claims are reviewed, expire
+ * Presents the tables of a feature as claims, for a feature whose rows do not say one by one whether they are live. Others use a {@link ClaimTable}. The ledger decides when claims are reviewed, expire
  * and are pruned, and makes the commits. A <em>key</em> names the claims that are read together, such as one object or all versions of a name.
  * All results come from this peer's records. Any thread; methods may block on the disk unless they say otherwise.
  */
@@ -68,18 +68,19 @@ public interface ClaimRecords {
 
     /**
      * A table.
-     *
+     * @param prefix what the keys of its relevant records begin with
      * @param keyOf gives the key of the claims that a record belongs to, also after its deletion; empty if there are none. Never blocks
      * @param endTimeOf gives the time of the end that a record has, if {@link ClaimRecords#read} leaves old ends out. The ledger keeps an end for a
      *     whole retention from its arrival, however slow its writer's clock was
      */
     record Source(
             TableRows<?> table,
+            String prefix,
             Function<String, Optional<String>> keyOf,
             Function<String, Optional<Instant>> endTimeOf) {
         /** A table whose ends are all read. */
-        public Source(TableRows<?> table, Function<String, Optional<String>> keyOf) {
-            this(table, keyOf, recordKey -> Optional.empty());
+        public Source(TableRows<?> table, String prefix, Function<String, Optional<String>> keyOf) {
+            this(table, prefix, keyOf, recordKey -> Optional.empty());
         }
     }
 

@@ -34,8 +34,7 @@ public interface Claims {
 
     /**
      * Adds the beginning of a claim to a commit, for a kind without {@link ClaimKind#records}. The caller commits, and then calls {@link
-     * org.pinion.spi.owner.PinOwners#claim}. Putting a live claim again changes it. Its key is ignored, and of its terms the replication, the expiry, the mode, the name and
-     * the metadata are kept. Its bytes count against its user's quota.
+     * org.pinion.spi.owner.PinOwners#claim}. Putting a live claim again changes it. Its key is ignored, and its terms are kept as those of a pin are. Its bytes count against its user's quota.
      */
     void put(Commit commit, Claim claim);
 
@@ -54,6 +53,9 @@ public interface Claims {
 
     /** The ended claims of a kind that a selector matches, without internal ones: by label and user, and the one that began last first. */
     Cursor<Claim> ended(String kind, ClaimSelector selector);
+
+    /** The ended internal claims of a kind that have a label, the oldest first. */
+    Cursor<Claim> endedInternal(String kind, String label);
 
     /** Whether {@code trash empty} has given up an ended claim. */
     boolean isErased(Claim ended);

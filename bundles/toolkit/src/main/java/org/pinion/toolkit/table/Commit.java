@@ -43,6 +43,7 @@ public final class Commit {
     private final List<DerivedPin> pins = new ArrayList<>();
     private final List<RecordCommit.Condition> conditionsOfPins = new ArrayList<>();
     private final Set<List<String>> quietWithPins = new HashSet<>();
+    private int bytes;
 
     Commit(Part<RecordCommits> service) {
         this.service = service;
@@ -69,7 +70,8 @@ public final class Commit {
     }
 
     private void add(RecordCommit.Write write) {
-        writes.put(List.of(write.table(), write.key()), write);
+        RecordCommit.Write earlier = writes.put(List.of(write.table(), write.key()), write);
+        bytes += write.bytes() - (earlier == null ? 0 : earlier.bytes());
     }
 
     /** Adds a {@linkplain RecordCommit.Condition condition}. An empty {@code firstKey} requires that there is no key under the prefix. */
@@ -118,7 +120,7 @@ public final class Commit {
 
     /** The size of its writes, for a caller that has to stay within {@link RecordCommit#MAX_BYTES}. */
     public int bytes() {
-        return writes.values().stream().mapToInt(RecordCommit.Write::bytes).sum();
+        return bytes;
     }
 
     /**

@@ -77,12 +77,17 @@ public final class Table<R> {
 
     /** This table with another policy for the rows whose keys end with a text. The first exception that matches a row applies. */
     public Table<R> withPolicyForKeys(String suffix, TablePolicy declared) {
-        return declare(known -> known.with(new TableRules.RowPolicy(true, suffix, declared)));
+        return declare(known -> known.with(new TableRules.RowPolicy("key", suffix, declared)));
+    }
+
+    /** As {@link #withPolicyForKeys}, for the rows whose keys begin with a text. */
+    public Table<R> withPolicyForPrefix(String prefix, TablePolicy declared) {
+        return declare(known -> known.with(new TableRules.RowPolicy("prefix", prefix, declared)));
     }
 
     /** As {@link #withPolicyForKeys}, for the rows whose value is a text in UTF-8. */
     public Table<R> withPolicyForValue(String value, TablePolicy declared) {
-        return declare(known -> known.with(new TableRules.RowPolicy(false, value, declared)));
+        return declare(known -> known.with(new TableRules.RowPolicy("value", value, declared)));
     }
 
     /**

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * What a table has declared about its rows. It is stored as words: the policy, and then the exceptions and traits.
  *
  * <pre>
- * RESTORE [reserve] [key:SUFFIX:restore:true|false]* [value:TEXT:restore:true|false]* [TRAIT]*
+ * RESTORE [reserve] [key:SUFFIX:restore:true|false]* [prefix:PREFIX:restore:true|false]* [value:TEXT:restore:true|false]* [TRAIT]*
  * </pre>
  *
  * @param exceptions the first that matches a row replaces the policy
@@ -41,18 +41,22 @@ record TableRules(TablePolicy policy, List<RowPolicy> exceptions, List<String> t
     static final String GUARD = "guard:";
     private static final String RESERVE = "reserve";
     private static final Pattern EXCEPTION =
-            Pattern.compile("(key|value):((?:[\\w.*+-]|%\\p{XDigit}{2}){0,512}):([a-z_]+):(true|false)");
+            Pattern.compile("(key|prefix|value):((?:[\\w.*+-]|%\\p{XDigit}{2}){0,512}):([a-z_]+):(true|false)");
 
-    /** The policy of the rows whose key ends with a text, or whose value equals it. */
-    record RowPolicy(boolean byKey, String text, TablePolicy policy) {
+    /** The policy of the rows whose {@code key} ends with a text, whose key has it as a {@code prefix}, or whose {@code value} equals it. */
+    record RowPolicy(String part, String text, TablePolicy policy) {
         boolean matches(String key, byte[] value) {
-            return byKey ? key.endsWith(text) : Arrays.equals(value, text.getBytes(StandardCharsets.UTF_8));
+            return switch (part) {
+                case "key" -> key.endsWith(text);
+                case "prefix" -> key.startsWith(text);
+                default -> Arrays.equals(value, text.getBytes(StandardCharsets.UTF_8));
+            };
         }
 
         String encode() {
             return String.join(
                     ":",
-                    byKey ? "key" : "value",
+                    part,
                     URLEncoder.encode(text, StandardCharsets.UTF_8),
                     policy.restore().name().toLowerCase(Locale.ROOT),
                     Boolean.toString(policy.usesReserve()));
@@ -100,7 +104,7 @@ record TableRules(TablePolicy policy, List<RowPolicy> exceptions, List<String> t
             Matcher exception = EXCEPTION.matcher(word);
             if (exception.matches()) {
                 rules = rules.with(new RowPolicy(
-                        exception.group(1).equals("key"),
+                        exception.group(1),
                         URLDecoder.decode(exception.group(2), StandardCharsets.UTF_8),
                         new TablePolicy(restore(exception.group(3)), Boolean.parseBoolean(exception.group(4)))));
             } else if (!word.equals(RESERVE)) {

@@ -262,7 +262,7 @@ class BucketFaultsTest {
             peers.await("one version", () -> {
                 String rows = peer.get("/records/export").body();
                 return rows.lines()
-                                        .filter(row -> row.contains("\"table\":\"bucket-keys\""))
+                                        .filter(row -> row.contains("\"table\":\"live-claims\""))
                                         .count()
                                 == 1
                         ? ""

@@ -197,7 +197,7 @@ final class HistoryBench {
         export.setReadTimeout((int) LIMIT.toMillis());
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(export.getInputStream(), StandardCharsets.UTF_8))) {
-            return lines.lines().anyMatch(line -> line.contains("\"table\":\"bucket-ends\""));
+            return lines.lines().anyMatch(line -> line.contains("\"table\":\"ended-claims\""));
         }
     }
 

@@ -32,6 +32,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.access.internal.PinRequest;
 import org.pinion.spi.consensus.Consensus;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.internal.ManagedJob;
 
 /** Records and the pin set are not atomic; whatever arrives first, a wanted pin stays and a removed one does not return. */
@@ -273,11 +274,11 @@ class ConvergenceTest extends RequestsFixture {
         now(a.as(ALICE).pin(pin(1)));
         now(a.as(ALICE).unpin(cid(1)));
         cluster.settle();
-        assertThat(a.machine().get(ClusterRecords.class).tables()).contains("request-ends");
+        assertThat(a.machine().get(ClusterRecords.class).tables()).contains(ClaimTable.ENDS);
 
         cluster.skip(Duration.ofDays(31));
         cluster.run(Duration.ofMinutes(125));
-        assertThat(a.machine().get(ClusterRecords.class).tables()).doesNotContain("request-ends");
+        assertThat(a.machine().get(ClusterRecords.class).tables()).doesNotContain(ClaimTable.ENDS);
         assertThat(a.machine().process().all(ManagedJob.class))
                 .filteredOn(job -> job.name().matches("(requests|names)\\..*"))
                 .extracting(job -> job.state().state())

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.OwnerSource;
+import org.pinion.toolkit.claim.ClaimEnd;
 
 class RequestKindTest extends RequestRecordsFixture {
     private OwnerSource owners;
@@ -39,10 +40,10 @@ class RequestKindTest extends RequestRecordsFixture {
     }
 
     @Test
-    void withoutRequestsOnlyAWriteOrAnIncompleteIndexCanHideAnOwner() {
+    void withoutRequestsNoPinCostsALookup() {
+        runAfter(Duration.ZERO);
         assertThat(owners.mayOwn(cid(1))).isFalse();
-        assertThat(services.pins().locked(cid(1), () -> owners.mayOwn(cid(1)))).isTrue();
-        services.indexer().missedChanges();
+        put("alice", 1);
         assertThat(owners.mayOwn(cid(1))).isTrue();
     }
 
@@ -81,7 +82,7 @@ class RequestKindTest extends RequestRecordsFixture {
     void aRestoreBringsEachListedRequestBackOnceAndExpiredOnesOnlyOnDemand() {
         put("unlisted", 1);
         List<String> listed = ids(putExpiring("alice", 1, 60), putExpiring("bob", 1, -1));
-        records.end(records.of(cid(1)));
+        records.end(records.of(cid(1)), ClaimEnd.Reason.UNKNOWN);
 
         assertThat(owners.restore(cid(1), listed, now())).isTrue();
         assertThat(users(1)).containsExactly("alice");
@@ -94,14 +95,14 @@ class RequestKindTest extends RequestRecordsFixture {
 
     @Test
     void aFullListAlsoStandsForOlderRequestsThatEndedWithIt() {
-        records.end(List.of(put("earlier", 1)));
+        records.end(List.of(put("earlier", 1)), ClaimEnd.Reason.UNKNOWN);
         executors.advance(Duration.ofMinutes(2));
         put("older", 1);
         List<String> listed = ids(IntStream.range(0, OwnerMarks.MAX_LISTED)
                 .mapToObj(number -> put("user" + number, 1))
                 .toArray(Request[]::new));
         put("newer", 1);
-        records.end(records.of(cid(1)));
+        records.end(records.of(cid(1)), ClaimEnd.Reason.UNKNOWN);
 
         owners.restore(cid(1), listed, now());
 

@@ -104,7 +104,11 @@ abstract class RequestRecordsFixture {
 
     /** Starts the real ledger of claims, and returns what it presents to the cluster. */
     OwnerSource startLedger() {
-        registry.put(RecordQuorum.class, stub(RecordQuorum.class, Map.of("catchUp", none -> completedFuture(null))));
+        registry.put(
+                RecordQuorum.class,
+                stub(
+                        RecordQuorum.class,
+                        Map.of("catchUp", none -> completedFuture(null), "checksConditions", none -> false)));
         registry.put(ClaimKind.class, kind);
         var unused = new ClaimsComponent(registry.context(), executors);
         services.parts()

@@ -30,6 +30,7 @@ import org.pinion.itests.simulator.SimulatedCluster;
 import org.pinion.spi.records.ClusterRecords;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /** The index and the review resume in the change logs instead of reading all requests. */
@@ -80,7 +81,7 @@ class RequestRestartTest extends RequestsFixture {
         b.machine().onScannedRow = row -> keys.add(new String(row.key(), StandardCharsets.ISO_8859_1));
         b.startBundle();
         cluster.run(Duration.ofSeconds(5));
-        return keys.stream().filter(key -> key.contains("requests")).count();
+        return keys.stream().filter(key -> key.contains("request")).count();
     }
 
     @Test
@@ -116,7 +117,7 @@ class RequestRestartTest extends RequestsFixture {
         now(a.as(ALICE).pin(pin(2)));
         now(a.as(ALICE).unpin(cid(1)));
         cluster.run(REVIEWED);
-        assertThat(a.machine().get(ClusterRecords.class).tables()).contains("request-ends");
+        assertThat(a.machine().get(ClusterRecords.class).tables()).contains(ClaimTable.ENDS);
 
         cluster.skip(Duration.ofDays(31));
         cluster.run(REVIEWED);
@@ -124,6 +125,6 @@ class RequestRestartTest extends RequestsFixture {
         a.startBundle();
         cluster.run(REVIEWED);
 
-        assertThat(a.machine().get(ClusterRecords.class).tables()).doesNotContain("request-ends");
+        assertThat(a.machine().get(ClusterRecords.class).tables()).doesNotContain(ClaimTable.ENDS);
     }
 }

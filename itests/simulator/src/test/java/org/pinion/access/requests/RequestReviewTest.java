@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.owner.OwnerSource;
+import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.internal.SelfService;
 
 /** The real ledger reviews and prunes requests. */
@@ -31,7 +33,7 @@ class RequestReviewTest extends RequestRecordsFixture {
     private static final Duration HOUR = Duration.ofHours(1);
 
     private boolean hasEnds() {
-        return !records.ends().isEmpty();
+        return !records.table().ends("", "").take(1).isEmpty();
     }
 
     /** No timer runs meanwhile, as on a peer that is switched off. */
@@ -44,7 +46,7 @@ class RequestReviewTest extends RequestRecordsFixture {
     void theFirstRunReviewsEverythingAndLaterOnesOnlyTheChanges() {
         Request first = put("alice", 1);
         put("alice", 2);
-        records.end(List.of(put("alice", 3)));
+        records.end(List.of(put("alice", 3)), ClaimEnd.Reason.UNKNOWN);
         startLedger();
         assertThat(reviewed).containsOnly(cid(1), cid(2), cid(3));
 
@@ -97,7 +99,6 @@ class RequestReviewTest extends RequestRecordsFixture {
         unsettled.clear();
         runAfter(HOUR);
         assertThat(hasEnds()).isFalse();
-        assertThat(records.unpins().get("alice", cid(1))).isEmpty();
     }
 
     @Test
@@ -130,7 +131,7 @@ class RequestReviewTest extends RequestRecordsFixture {
     @Test
     void theRecordOfAnEndedRequestThatComesBackIsDeleted() {
         Request request = put("alice", 1);
-        records.end(List.of(request));
+        records.end(List.of(request), ClaimEnd.Reason.UNKNOWN);
         put(request);
         startLedger();
 
@@ -143,12 +144,14 @@ class RequestReviewTest extends RequestRecordsFixture {
     @Test
     void aRefusedRequestHasItsPinReviewedAndStaysUntilItExpires() {
         put(putExpiring("alice", 1, 600).refused("too large"));
-        startLedger();
+        OwnerSource owners = startLedger();
         assertThat(reviewed).contains(cid(1));
         runAfter(Duration.ofMinutes(5));
+        owners.expire(now(), any -> true);
         assertThat(users(1)).containsExactly("alice");
 
         runAfter(Duration.ofMinutes(6));
+        owners.expire(now(), any -> true);
         assertThat(users(1)).isEmpty();
     }
 }

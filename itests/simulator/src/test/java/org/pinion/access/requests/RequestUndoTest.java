@@ -35,7 +35,7 @@ import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.records.RecordCommits;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
-import org.pinion.toolkit.claim.ClaimRecords;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.claim.UndoRules;
 import org.pinion.toolkit.internal.SelfService;
 
@@ -44,7 +44,6 @@ class RequestUndoTest extends RequestRecordsFixture {
 
     private static final Caller ALICE = Caller.user("alice", Role.OWN, "");
 
-    private final ClaimRecords ledger = kind.records().orElseThrow();
     private final UndoRules rules = kind.undo().orElseThrow();
 
     @BeforeEach
@@ -57,7 +56,9 @@ class RequestUndoTest extends RequestRecordsFixture {
     }
 
     private Claim claimOf(Request request) {
-        return ledger.find(request.cid(), request.ownerId().id()).orElseThrow();
+        return kind.present(records.table()
+                .find(RequestRecords.claimKey(request.cid(), request.version()))
+                .orElseThrow());
     }
 
     private UndoRules.Standing standing(Request request) {
@@ -99,7 +100,7 @@ class RequestUndoTest extends RequestRecordsFixture {
                 .singleElement()
                 .satisfies(commit -> assertThat(commit.writes())
                         .map(RecordCommit.Write::table)
-                        .contains("requests", "request-ends", "user-unpins"));
+                        .contains(ClaimTable.LIVE, ClaimTable.ENDS));
     }
 
     @Test
@@ -128,7 +129,7 @@ class RequestUndoTest extends RequestRecordsFixture {
         assertThat(records.of(cid(1)))
                 .singleElement()
                 .matches(back -> back.size() == 500 && back.pin().options().expireAt() == null);
-        assertThat(records.unpins().get("alice", cid(1))).isEmpty();
+        assertThat(claimOf(request).end().reason().isUsersOwn()).isFalse();
     }
 
     @Test
@@ -153,7 +154,7 @@ class RequestUndoTest extends RequestRecordsFixture {
         unpin();
         Request expired = putExpiring("alice", 2, -1);
         Request refused = put(request("alice", 3).refused("too large"));
-        records.end(List.of(expired, refused));
+        records.end(List.of(expired, refused), ClaimEnd.Reason.UNKNOWN);
 
         assertThat(Stream.of(unpinned, expired, refused)
                         .map(request -> claimOf(request).end().reason()))
@@ -167,7 +168,7 @@ class RequestUndoTest extends RequestRecordsFixture {
         unpin();
         restore(request, ALICE, false);
         Request restored = records.of(cid(1)).get(0);
-        records.end(List.of(restored));
+        records.end(List.of(restored), ClaimEnd.Reason.UNKNOWN);
 
         assertThat(standing(request)).isEqualTo(UndoRules.Standing.OBSOLETE);
         assertThat(claimOf(restored).end().reason().isUsersOwn()).isFalse();
@@ -180,7 +181,8 @@ class RequestUndoTest extends RequestRecordsFixture {
                 .hasMessageContaining("no quorum");
 
         assertThat(records.ends(cid(1), 0).take(2)).singleElement().satisfies(end -> {
-            Claim failed = claimOf(request("alice", 1).withVersion(Request.versionOf(end.key())));
+            Claim failed = claimOf(request("alice", 1)
+                    .withVersion(Request.versionOf(end.claim().key())));
             assertThat(failed.end().reason()).isEqualTo(ClaimEnd.Reason.FAILED);
             assertThat(failed.type()).isEqualTo(Claim.Type.INTERNAL);
         });
@@ -231,7 +233,7 @@ class RequestUndoTest extends RequestRecordsFixture {
         assertThat(rules.revive(claimOf(request), now())).isTrue();
         assertThat(users(1)).containsExactly("bob");
 
-        records.end(records.of(cid(1)));
+        records.end(records.of(cid(1)), ClaimEnd.Reason.UNKNOWN);
 
         assertThat(standing(request)).isEqualTo(UndoRules.Standing.OBSOLETE);
     }

@@ -34,6 +34,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.internal.PinRequests;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.ClusterRecords;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.internal.SelfService;
 
 /** Users undo their own unpins. */
@@ -166,7 +167,7 @@ class OwnRestoreTest extends OwnersFixture {
 
         cluster.runUntil(
                 Duration.ofMinutes(5),
-                () -> SimulatedCluster.drain(a.get(ClusterRecords.class).scan("user-unpins", ""))
+                () -> SimulatedCluster.drain(a.get(ClusterRecords.class).scan(ClaimTable.ENDS, "request/"))
                         .isEmpty());
     }
 

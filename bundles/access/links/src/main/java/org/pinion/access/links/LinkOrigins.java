@@ -154,12 +154,6 @@ final class LinkOrigins {
     /** The live claim by which the origin's user keeps the content: the origin itself, or one with the same content that has outlived it. */
     Optional<Claim> keeper(LinkSource.Origin origin) {
         Optional<Claim> found = claims.get().find(origin.cid(), origin.owner());
-        if (found.isEmpty() && origin.kind().equals(OBJECT)) {
-            // An empty object owns no pin, so only its key leads to it.
-            return claims.get().live(OBJECT, origin.place()).take(MAX_OF_LABEL).stream()
-                    .filter(claim -> claim.id().equals(origin.owner()))
-                    .findFirst();
-        }
         if (found.isEmpty() || found.get().isLive()) {
             return found;
         }

@@ -15,11 +15,11 @@ package org.pinion.access.requests;
 
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.internal.SelfService;
 
-/** Ends requests at their user's wish, and notes that for {@link RequestUndo}. Blocks; any thread. */
+/** Ends requests at their user's wish. The user can undo that only if self-service was on then. Blocks; any thread. */
 final class OwnUnpins {
     private final RequestServices services;
     private final RequestRecords records;
@@ -38,22 +38,11 @@ final class OwnUnpins {
                     records.of(cid, user).stream().filter(selected).toList();
             services.indexer().beforeEnding(ending);
             records.end(
-                    ending,
-                    SelfService.of(services.parts()).restore()
-                            ? note(ending.stream().filter(Request::holdsPin).toList())
-                            : null);
+                    ending.stream()
+                            .map(request -> request.withSize(services.pins().size(request)))
+                            .toList(),
+                    SelfService.of(services.parts()).restore() ? ClaimEnd.Reason.DELETED : ClaimEnd.Reason.UNKNOWN);
             return ending;
         });
-    }
-
-    private UnpinRecords.@Nullable Row note(List<Request> ending) {
-        Request shown = OwnPins.shown(ending);
-        return shown == null
-                ? null
-                : new UnpinRecords.Row(
-                        shown.cid(),
-                        services.executors().clock().millis(),
-                        services.pins().size(shown),
-                        ending.stream().map(Request::version).toList());
     }
 }

@@ -41,6 +41,7 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.PlacementRules;
+import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.internal.UploadTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -234,7 +235,7 @@ final class RequestChanges {
         return change(cid, () -> {
             List<Request> ending = which.get();
             indexer.beforeEnding(ending);
-            records.end(ending);
+            records.end(ending, ClaimEnd.Reason.UNKNOWN);
             return ending;
         });
     }
@@ -373,7 +374,7 @@ final class RequestChanges {
         if (isLimited) {
             rows.endWrite(request.key());
         }
-        records.end(leaving);
+        records.end(leaving, ClaimEnd.Reason.UNKNOWN);
         return written;
     }
 

@@ -41,9 +41,7 @@ import org.pinion.spi.events.EventLog;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
-import org.pinion.spi.records.RecordChanges;
 import org.pinion.spi.state.internal.PinCodec;
-import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.internal.ChangeLogs;
 
 /**
@@ -63,7 +61,7 @@ final class RequestIndexer {
 
     private final RequestRows rows;
     private final ChangeLogs logs;
-    private final TableRows<byte[]> records;
+    private final RequestRecords records;
     private final Part<PinCodec> codec;
     private final Part<EventLog> events;
     private final Map<String, CompletableFuture<Usage>> watched = new ConcurrentHashMap<>();
@@ -84,10 +82,10 @@ final class RequestIndexer {
     /** The place that {@link #applyAndCheckpoint} stores next. Only the indexing job uses it. */
     private ChangeLogs.@Nullable Place checkpoint;
 
-    RequestIndexer(RequestRows rows, Parts parts) {
+    RequestIndexer(RequestRows rows, RequestRecords records, Parts parts) {
         logs = new ChangeLogs(parts, PLACE);
         this.rows = rows;
-        records = RequestRecords.ENCODED.open(parts);
+        this.records = records;
         codec = parts.of(PinCodec.class);
         events = parts.of(EventLog.class);
     }
@@ -259,17 +257,16 @@ final class RequestIndexer {
         List<Runnable> afterwards = new ArrayList<>();
         for (String key : keys) {
             Request old = rows.get(key);
-            byte[] value = records.get(key).orElse(null);
-            Request now = value == null ? null : Request.decode(value, 0, codec.get());
+            Request now = records.get(key).orElse(null);
             if (old != null) {
                 rows.remove(batch, old);
                 usages.put(
                         old.user(),
                         usages.computeIfAbsent(old.user(), rows::sum).minus(Usage.of(old)));
             }
-            if (value != null && now != null && now.key().equals(key)) {
+            if (now != null && now.key().equals(key)) {
 
-                rows.add(batch, now, value);
+                rows.add(batch, now, encode(now));
                 usages.put(
                         now.user(),
                         usages.computeIfAbsent(now.user(), rows::sum).plus(Usage.of(now)));
@@ -297,13 +294,7 @@ final class RequestIndexer {
 
     private boolean hasAnother(Request ended) {
         String prefix = Request.prefix(ended.cid()) + ended.user() + "/";
-        return !records.scan(prefix)
-                .filter(value -> {
-                    Request other = Request.decode(value, 0, codec.get());
-                    return other != null && other.isVisible();
-                })
-                .take(1)
-                .isEmpty();
+        return !records.stored(prefix).filter(Request::isVisible).take(1).isEmpty();
     }
 
     private void publish(String type, Request request) {
@@ -346,7 +337,7 @@ final class RequestIndexer {
         }
         try {
             checkpoint = logs.end();
-            if (!records.isEmpty()) {
+            if (!records.stored("").take(1).isEmpty()) {
                 hasRequests = true;
             }
             if (!replay(stopped)) {
@@ -374,11 +365,10 @@ final class RequestIndexer {
                 page != null;
                 page = logs.after(page.next(), false)) {
             List<String> different = page.records().stream()
-                    .filter(change -> change.table().equals(RequestRecords.ENCODED.name()))
-                    .map(RecordChanges.Change::key)
+                    .flatMap(change -> records.table().placeIn(change.table(), change.key()).stream())
                     .distinct()
-                    .filter(key ->
-                            !Arrays.equals(rows.record(key), records.get(key).orElse(null)))
+                    .filter(key -> !Arrays.equals(
+                            rows.record(key), records.get(key).map(this::encode).orElse(null)))
                     .toList();
             for (int from = 0; from < different.size(); from += BATCH) {
                 correct(different.subList(from, Math.min(from + BATCH, different.size())));
@@ -388,6 +378,10 @@ final class RequestIndexer {
             }
         }
         return false;
+    }
+
+    private byte[] encode(Request request) {
+        return request.encode(codec.get());
     }
 
     private void correct(List<String> keys) {
@@ -402,7 +396,8 @@ final class RequestIndexer {
     private void compare(BooleanSupplier stopped) {
         List<String> different = new ArrayList<>();
         try (Cursor<Map.Entry<String, byte[]>> indexed = rows.records();
-                Cursor<Map.Entry<String, byte[]>> stored = records.entries("")) {
+                Cursor<Map.Entry<String, byte[]>> stored =
+                        records.stored("").map(request -> Map.entry(request.key(), encode(request)))) {
             Map.Entry<String, byte[]> row = indexed.next();
             Map.Entry<String, byte[]> record = stored.next();
 

@@ -13,14 +13,22 @@
  */
 package org.pinion.access.requests;
 
+import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinTerms;
+import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
-import org.pinion.toolkit.claim.ClaimRecords;
+import org.pinion.toolkit.claim.ClaimRow;
+import org.pinion.toolkit.claim.ClaimSelector;
 import org.pinion.toolkit.claim.ClaimSummary;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.claim.UndoRules;
 import org.pinion.toolkit.job.internal.Dormant;
 
@@ -30,13 +38,13 @@ final class RequestKind implements ClaimKind {
 
     private final RequestServices services;
     private final RequestChanges changes;
-    private final RequestClaims claims;
+
     private final Dormant<RequestUndo> undo;
 
     RequestKind(RequestServices services, RequestChanges changes) {
         this.services = services;
         this.changes = changes;
-        claims = new RequestClaims(services);
+
         undo = new Dormant<>(() -> new RequestUndo(services, changes));
     }
 
@@ -46,8 +54,47 @@ final class RequestKind implements ClaimKind {
     }
 
     @Override
-    public Optional<ClaimRecords> records() {
-        return Optional.of(claims);
+    public Optional<ClaimTable> table() {
+        return Optional.of(services.records().table());
+    }
+
+    /** A version of a request begins when it is made, and one that was refused cannot return. */
+    @Override
+    public Claim present(ClaimRow row) {
+        Claim stored = row.claim();
+        ClaimEnd end = stored.end();
+        boolean wasRefused = stored.type() == Claim.Type.EMPTY && !stored.isLive();
+        return new Claim(
+                stored.owner(),
+                stored.cid(),
+                wasRefused ? Claim.Type.INTERNAL : stored.type(),
+                stored.key(),
+                stored.user(),
+                stored.label(),
+                "",
+                stored.bytes(),
+                Instant.EPOCH.plusNanos(Request.versionOf(stored.key())),
+                end == null
+                        ? null
+                        : new ClaimEnd(end.time(), wasRefused ? ClaimEnd.Reason.FAILED : reasonOf(stored, end)));
+    }
+
+    private static ClaimEnd.Reason reasonOf(Claim stored, ClaimEnd end) {
+        Instant expiry = PinTerms.of(stored.owner().terms()).end();
+        boolean hasExpired = expiry != null && !expiry.isAfter(end.time());
+        return hasExpired && end.reason() == ClaimEnd.Reason.UNKNOWN ? ClaimEnd.Reason.EXPIRED : end.reason();
+    }
+
+    @Override
+    public Optional<Cursor<Claim>> live(ClaimSelector selector) {
+        services.indexer().refreshExactly();
+        return Optional.of(services.rows()
+                .paged(selector.user())
+                .filter(request -> request.isVisible()
+                        && request.holdsPin()
+                        && !services.records().hasEnded(request.cid(), request.version()))
+                .map(request -> present(RequestRecords.toRow(request)))
+                .filter(selector::matches));
     }
 
     @Override
@@ -57,7 +104,7 @@ final class RequestKind implements ClaimKind {
 
     @Override
     public boolean edit(Cid cid, String id, PinOptions terms) {
-        return !UserPinset.hasReservedMetadata(terms) && changes.edit(cid, RequestClaims.version(id), terms);
+        return !UserPinset.hasReservedMetadata(terms) && changes.edit(cid, HexFormat.fromHexDigitsToLong(id), terms);
     }
 
     @Override

@@ -13,143 +13,149 @@
  */
 package org.pinion.access.requests;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.OwnerMarks;
+import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.state.internal.PinCodec;
+import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.claim.ClaimEnd;
+import org.pinion.toolkit.claim.ClaimRow;
+import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.table.Commit;
 import org.pinion.toolkit.table.Commits;
-import org.pinion.toolkit.table.RowCodec;
-import org.pinion.toolkit.table.Table;
-import org.pinion.toolkit.table.TablePolicy;
+import org.pinion.toolkit.table.RowFields;
 import org.pinion.toolkit.table.TableRows;
 
 /**
- * The requests in the cluster records. The end of a request is a record of its own, so that no concurrent write undoes it, and so
- * that an ended request differs from one that has not arrived. Blocks; any thread.
+ * The requests among the claims. Blocks; any thread.
  *
- * <pre>
- * requests       CID/user/version             the request
- * request-ends   CID's last byte/CID/version  u64 time in seconds | the request, for a restore, unless it was refused
- * </pre>
+ * @spec bundles/access/requests/pin-requests.md "Formats"
  */
 final class RequestRecords {
-    /** The requests as they are stored, which the index copies and compares without decoding them. */
-    static final Table<byte[]> ENCODED =
-            Table.of("requests", RowCodec.<byte[]>of(value -> value, (key, value) -> value));
-
     static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
 
     /** A change writes at most the largest request twice, with its keys. */
     private static final int SPARE_BYTES = 128 << 10;
 
-    private static final int WRITES_AT_ONCE = 128;
-    private static final HexFormat HEX = HexFormat.of();
+    private static final int MAX_LEFTOVERS = 128;
+    private static final String KIND = "kind";
+    private static final String REFUSAL = "refusal";
 
-    /** An unreadable end still ends its request, by its key, and is neither restored nor deleted. */
-    private static final Table<End> ENDS = Table.of("request-ends", RowCodec.of(End::encode, End::decode))
-            .withPolicy(new TablePolicy(TablePolicy.Restore.REPLACE, true))
-            .skipUnreadable();
-
-    private final TableRows<Request> requests;
-    private final TableRows<End> ends;
-    private final UnpinRecords unpins;
+    private final ClaimTable table;
     private final Commits commits;
     private final Part<PinCodec> codec;
     private final InstantSource clock;
 
-    /** The end of a request, with the encoded request if it can be restored. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record End(String key, Cid cid, Instant time, byte[] request) {
-        private byte[] encode() {
-            return ByteBuffer.allocate(Long.BYTES + request.length)
-                    .putLong(time.getEpochSecond())
-                    .put(request)
-                    .array();
-        }
-
-        private static End decode(String key, byte[] value) {
-            Instant time = Instant.ofEpochSecond(ByteBuffer.wrap(value).getLong());
-            return new End(key, cidOfEnd(key), time, Arrays.copyOfRange(value, Long.BYTES, value.length));
-        }
-    }
-
     RequestRecords(Parts parts, InstantSource clock) {
         codec = parts.of(PinCodec.class);
         this.clock = clock;
-        // A pin treats an unreadable request like one that has not arrived, and stays.
-        requests = Table.of(
-                        ENCODED.name(),
-                        RowCodec.<Request>of(request -> request.encode(codec.get()), (key, value) -> decode(value)))
-                .skipUnreadable()
-                .open(parts);
-        ends = ENDS.open(parts);
-        unpins = new UnpinRecords(parts);
+        table = ClaimTable.open(
+                OwnerMarks.REQUEST, ClaimTable.Order.CID_AND_USER, parts, new FormerRequests(codec).tables());
         commits = new Commits(parts);
     }
 
-    UnpinRecords unpins() {
-        return unpins;
+    ClaimTable table() {
+        return table;
     }
 
-    TableRows<Request> requests() {
-        return requests;
+    /** Its bytes count through the index, which learns sizes without a write. A refused request stays, but has no pin. */
+    static ClaimRow toRow(Request request) {
+        Map<String, Object> details = new HashMap<>(Map.of(KIND, request.kind().name()));
+        RowFields.putText(details, REFUSAL, request.refusal());
+        Claim.Type type = request.isVisible() ? Claim.Type.CONTENT : Claim.Type.INTERNAL;
+        Claim claim = new Claim(
+                new PinOwner(request.ownerId(), request.user(), request.pin().options(), ""),
+                request.cid(),
+                request.holdsPin() ? type : Claim.Type.EMPTY,
+                claimKey(request.cid(), request.version()),
+                request.user(),
+                request.pin().options().name(),
+                "",
+                request.size(),
+                request.createdAt(),
+                null);
+        return new ClaimRow(claim, request.key(), "", 0, details);
     }
 
-    TableRows<End> ends() {
-        return ends;
+    /** Empty for an end without its request. */
+    static Optional<Request> toRequest(ClaimRow row) {
+        Claim claim = row.claim();
+        return !(row.details().get(KIND) instanceof String kind)
+                ? Optional.empty()
+                : Optional.of(new Request(
+                        claim.user(),
+                        Request.versionOf(claim.key()),
+                        ChronoUnit.NANOS.between(Instant.EPOCH, claim.began()),
+                        Request.Kind.valueOf(kind),
+                        Pin.of(claim.cid(), claim.owner().terms()),
+                        claim.bytes(),
+                        RowFields.textOrEmpty(row.details(), REFUSAL)));
     }
 
-    private Request decode(byte[] value) {
-        return Objects.requireNonNull(Request.decode(value, 0, codec.get()));
+    static String claimKey(Cid cid, long version) {
+        return ClaimTable.keyOf(cid, HexFormat.of().toHexDigits(version));
+    }
+
+    /** The end of a request whose terms are unknown. */
+    static ClaimRow unknownEnd(Cid cid, long version, ClaimEnd end) {
+        return ClaimRow.unknown(new OwnerId(OwnerMarks.REQUEST, HexFormat.of().toHexDigits(version)), cid)
+                .withEnd(end);
     }
 
     Part<?> storage() {
-        return requests.storage();
+        return table.storage();
     }
 
     /** Reports the keys of changed requests and the CIDs of changed ends, as {@link TableRows#listen} does. */
     void listen(Consumer<String> changed, Runnable reordered, Consumer<Cid> ended) {
-        requests.listen(changed, reordered);
-        ends.listen(key -> ended.accept(cidOfEnd(key)));
-    }
-
-    /** A third-party consensus may have no records. */
-    boolean isReadable() {
-        return requests.isReadable();
+        table.listen(changed, reordered);
+        table.listenToEnds(key -> ended.accept(ClaimTable.cidOf(key)));
     }
 
     boolean isWritable() {
-        return requests.unwritable().isEmpty();
+        return table.unwritable().isEmpty();
     }
 
     /** Fails with the reason why this peer cannot write records, if there is one. */
     void checkWritable() {
-        requests.unwritable().ifPresent(reason -> {
+        table.unwritable().ifPresent(reason -> {
             throw new ClusterException(ErrorCode.UNAVAILABLE, reason);
         });
+    }
+
+    /** The request with a key, even if it has ended. */
+    Optional<Request> get(String key) {
+        return table.at(key).flatMap(RequestRecords::toRequest);
+    }
+
+    /** The requests whose keys have a prefix, even if they have ended, in the order of those keys. */
+    Cursor<Request> stored(String prefix) {
+        return Cursors.present(table.rows(prefix, ""), RequestRecords::toRequest);
     }
 
     /** The requests for a CID that have not ended, oldest first. */
@@ -164,12 +170,11 @@ final class RequestRecords {
                 .toList();
     }
 
-    private List<Request> scan(String prefix, Consumer<String> leftovers) {
+    private List<Request> scan(String prefix, Consumer<Request> leftovers) {
         List<Request> found = new ArrayList<>();
-        requests.entries(prefix).forEach(row -> {
-            Request request = row.getValue();
+        stored(prefix).forEach(request -> {
             if (hasEnded(request.cid(), request.version())) {
-                leftovers.accept(row.getKey());
+                leftovers.accept(request);
             } else {
                 found.add(request);
             }
@@ -179,48 +184,35 @@ final class RequestRecords {
     }
 
     boolean hasEnded(Cid cid, long version) {
-        return ends.contains(endKey(cid, version));
+        return table.hasEnded(claimKey(cid, version));
     }
 
-    /** The record of a request, even if that has ended. */
-    Optional<Request> stored(Cid cid, long version) {
-        String suffix = HEX.toHexDigits(version);
-        return requests.keys(Request.prefix(cid)).filter(key -> key.endsWith(suffix)).take(1).stream()
-                .findFirst()
-                .flatMap(requests::get);
-    }
-
-    /** The request as it will be read, for example with its expiry in whole seconds. */
+    /** The request as it will be read, for example with its expiry in whole seconds. It fails if the request is too large. */
     Request normalize(Request request) {
-        return decode(request.encode(codec.get()));
+        return Objects.requireNonNull(Request.decode(request.encode(codec.get()), 0, codec.get()));
     }
 
     void put(Request request) {
-        await(List.of(requests.putAsync(request.key(), request)));
+        send(put(commits.begin(), request), RecordCommit.Durability.LOCAL);
+    }
+
+    Commit put(Commit commit, Request request) {
+        return table.put(commit, toRow(request));
     }
 
     /** Ends requests without waiting for other peers, which a plain pin or unpin does not do either. */
-    void end(List<Request> ending) {
-        end(ending, null);
+    void end(List<Request> ending, ClaimEnd.Reason reason) {
+        commit(ending, (commit, request) -> end(commit, request, reason), RecordCommit.Durability.LOCAL);
     }
 
-    /** As {@link #end(List)}. A note is committed with each end, so that no crash leaves an unpin that cannot be undone. */
-    void end(List<Request> ending, UnpinRecords.@Nullable Row note) {
-        Instant now = clock.instant();
-        commit(
-                ending,
-                (commit, request) -> {
-                    if (note != null) {
-                        unpins.put(commit, request.user(), note);
-                    }
-                    end(commit, request, now);
-                },
-                RecordCommit.Durability.LOCAL);
+    /** Adds the end of a request to a commit. */
+    void end(Commit commit, Request request, ClaimEnd.Reason reason) {
+        table.end(commit, toRow(request), new ClaimEnd(clock.instant(), reason));
     }
 
-    /** Commits a change of each request, all at once unless they exceed the limits of a commit. */
-    void commit(List<Request> changed, BiConsumer<Commit, Request> change, RecordCommit.Durability durability) {
-        for (Iterator<Request> left = changed.iterator(); left.hasNext(); ) {
+    /** Commits a change of each item, all at once unless they exceed the limits of a commit. */
+    <T> void commit(List<T> changed, BiConsumer<Commit, T> change, RecordCommit.Durability durability) {
+        for (Iterator<T> left = changed.iterator(); left.hasNext(); ) {
             Commit commit = commits.begin();
             while (left.hasNext()
                     && commit.size() < RecordCommit.MAX_WRITES / 2
@@ -239,51 +231,20 @@ final class RequestRecords {
         }
     }
 
-    /** Adds the end of a request and the deletion of its record to a commit. */
-    void end(Commit commit, Request request, Instant time) {
-        putEnd(
-                commit,
-                request.cid(),
-                request.version(),
-                time,
-                request.holdsPin() ? request.encode(codec.get()) : new byte[0]);
-        commit.delete(requests, request.key());
-    }
-
     /** Ends a request that was never acknowledged, so that it cannot be restored. Its record need not be here yet. */
     void fail(String key) {
-        Commit commit = commits.begin();
+        Commit commit = table.vacate(commits.begin(), key);
         Cid cid = Request.cidOf(key);
-        cancel(commit, cid, Request.versionOf(key), clock.instant());
-        send(commit.delete(requests, key), RecordCommit.Durability.LOCAL);
-    }
-
-    /** Adds the end of a request without its terms to a commit, in case its write still takes effect. */
-    void cancel(Commit commit, Cid cid, long version, Instant time) {
+        long version = Request.versionOf(key);
         if (!hasEnded(cid, version)) {
-            putEnd(commit, cid, version, time, new byte[0]);
+            table.changeEnd(commit, unknownEnd(cid, version, new ClaimEnd(clock.instant(), ClaimEnd.Reason.FAILED)));
         }
+        send(commit, RecordCommit.Durability.LOCAL);
     }
 
-    private void putEnd(Commit commit, Cid cid, long version, Instant time, byte[] request) {
-        String key = endKey(cid, version);
-        commit.put(ends, key, new End(key, cid, time, request));
-    }
-
-    /** The end of a request, if it is readable. */
-    Optional<End> end(Cid cid, long version) {
-        return ends.get(endKey(cid, version));
-    }
-
-    /** An ended request, if it can be restored. */
-    Optional<Request> ended(Cid cid, long version) {
-        return end(cid, version).flatMap(this::requestOf);
-    }
-
-    /** The request that an end has kept for a restore. */
-    Optional<Request> requestOf(End end) {
-        return Optional.ofNullable(Request.decode(end.request(), 0, codec.get()))
-                .filter(Request::holdsPin);
+    /** The request of an end, if it can be restored. */
+    static Optional<Request> restorable(ClaimRow ended) {
+        return toRequest(ended).filter(Request::holdsPin);
     }
 
     /** The version that restores an ended request. Every peer derives the same one, so that concurrent restores make one request. */
@@ -296,42 +257,18 @@ final class RequestRecords {
     }
 
     /** The ends of a CID from a version on. */
-    Cursor<End> ends(Cid cid, long fromVersion) {
-        return ends.entries(endPrefix(cid), endKey(cid, fromVersion)).map(Map.Entry::getValue);
+    Cursor<ClaimRow> ends(Cid cid, long fromVersion) {
+        return table.ends(Request.prefix(cid), claimKey(cid, fromVersion));
     }
 
     /** As {@link #of(Cid)}, and deletes the records of ended requests that a concurrent write or a restore has left. */
     List<Request> tidy(Cid cid) {
-        List<CompletionStage<Void>> deletions = new ArrayList<>();
-        List<Request> found = scan(Request.prefix(cid), key -> {
-            if (deletions.size() < WRITES_AT_ONCE) {
-                deletions.add(requests.deleteAsync(key));
-            }
-        });
-        await(deletions);
+        List<Request> leftovers = new ArrayList<>();
+        List<Request> found = scan(Request.prefix(cid), leftovers::add);
+        commit(
+                leftovers.stream().limit(MAX_LEFTOVERS).toList(),
+                (commit, leftover) -> table.vacate(commit, leftover.key()),
+                RecordCommit.Durability.LOCAL);
         return found;
-    }
-
-    /** Adds the deletion of an end, and of the note that lists it, to a commit. */
-    void forget(Commit commit, End end) {
-        requestOf(end).ifPresent(request -> unpins.forget(commit, request));
-        commit.delete(ends, end.key());
-    }
-
-    private static void await(List<CompletionStage<Void>> writes) {
-        writes.forEach(write -> Waits.await(write, WRITE_TIMEOUT, "writing a pin request"));
-    }
-
-    static Cid cidOfEnd(String key) {
-        return Request.cidOf(key.substring("00/".length()));
-    }
-
-    private static String endKey(Cid cid, long version) {
-        return endPrefix(cid) + HEX.toHexDigits(version);
-    }
-
-    private static String endPrefix(Cid cid) {
-        byte[] bytes = cid.bytes();
-        return HEX.toHexDigits(bytes[bytes.length - 1]) + "/" + Request.prefix(cid);
     }
 }

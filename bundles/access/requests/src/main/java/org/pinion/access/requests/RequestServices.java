@@ -51,7 +51,7 @@ record RequestServices(
         Workers workers = executors.workers("access.requests", WORKERS, MAX_WAITING);
         RequestRecords records = new RequestRecords(parts, executors.clock());
         RequestRows rows = new RequestRows(parts);
-        RequestIndexer indexer = new RequestIndexer(rows, parts);
+        RequestIndexer indexer = new RequestIndexer(rows, records, parts);
         SharedPins pins = new SharedPins(parts);
         OwnVersions versions = new OwnVersions(parts);
         return new RequestServices(

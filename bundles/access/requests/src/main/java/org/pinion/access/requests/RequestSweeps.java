@@ -13,7 +13,6 @@
  */
 package org.pinion.access.requests;
 
-import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +22,7 @@ import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.records.RecordCommit;
+import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.table.Commit;
 
 /** Ends or hands over all requests of a user, for an administrator. Blocks; not for a worker of this bundle. */
@@ -36,7 +36,7 @@ record RequestSweeps(RequestServices services, RequestChanges changes) {
     /** Returns how many of the user's visible requests have ended. */
     long end(String user) {
         RequestRecords records = services.records();
-        return forEachCid(user, (commit, request) -> records.end(commit, request, now()));
+        return forEachCid(user, (commit, request) -> records.end(commit, request, ClaimEnd.Reason.REMOVED));
     }
 
     /** Each request keeps its ID and its terms. The quota of its new user refuses none, because that would release its content. */
@@ -44,12 +44,8 @@ record RequestSweeps(RequestServices services, RequestChanges changes) {
         RequestRecords records = services.records();
         var unused = forEachCid(from, (commit, old) -> {
             Request given = old.givenTo(to, Math.max(old.version() + 1, changes.nextVersion()));
-            records.end(commit.put(records.requests(), given.key(), given), old, now());
+            records.end(records.put(commit, given), old, ClaimEnd.Reason.UNKNOWN);
         });
-    }
-
-    private Instant now() {
-        return services.executors().clock().instant();
     }
 
     private long forEachCid(String user, BiConsumer<Commit, Request> change) {

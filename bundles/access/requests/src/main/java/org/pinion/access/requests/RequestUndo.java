@@ -21,7 +21,9 @@ import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.UndoRules;
 
 /** Brings ended requests back as new versions. Blocks; any thread. */
@@ -37,13 +39,13 @@ final class RequestUndo implements UndoRules {
     }
 
     private Optional<Request> requestOf(Claim ended) {
-        return records.ended(ended.cid(), RequestClaims.version(ended.id().id()));
+        return records.table().end(ended.key()).flatMap(RequestRecords::restorable);
     }
 
     @Override
     public Standing standing(Claim ended) {
         return requestOf(ended)
-                        .filter(request -> request.isVisible() && !isBack(request) && !hasEndedAgain(request))
+                        .filter(request -> request.isVisible() && !isBack(request) && !hasEndedAgain(request, ended))
                         .isPresent()
                 ? Standing.FREE
                 : Standing.OBSOLETE;
@@ -63,16 +65,20 @@ final class RequestUndo implements UndoRules {
                                 .equals(ended.pin().options().name()));
     }
 
-    /** Of several ended versions of a request, the newest returns. A user can undo only what a note lists, so no other end hides that. */
-    private boolean hasEndedAgain(Request ended) {
-        Optional<UnpinRecords.Row> note = records.unpins().of(ended);
+    /** Of several ended versions of a request, the newest returns. A user can undo only their own unpins, so no other end hides those. */
+    private boolean hasEndedAgain(Request ended, Claim claim) {
         return !records.ends(ended.cid(), ended.version() + 1)
-                .filter(end -> records.requestOf(end)
-                        .filter(later -> later.succeeds(ended)
-                                && (note.isEmpty() || note.get().versions().contains(later.version())))
-                        .isPresent())
+                .filter(end -> RequestRecords.restorable(end)
+                                .filter(later -> later.succeeds(ended))
+                                .isPresent()
+                        && (!isOwnUnpin(claim) || isOwnUnpin(end.claim())))
                 .take(1)
                 .isEmpty();
+    }
+
+    private static boolean isOwnUnpin(Claim claim) {
+        ClaimEnd end = claim.end();
+        return end != null && end.reason() == ClaimEnd.Reason.DELETED;
     }
 
     @Override
@@ -84,7 +90,7 @@ final class RequestUndo implements UndoRules {
             if (isBack(ended)) {
                 return "";
             }
-            if (hasEndedAgain(ended)) {
+            if (hasEndedAgain(ended, claim)) {
                 throw new ClusterException(
                         ErrorCode.NOT_FOUND, "a newer version of the pin has ended since; restore that one");
             }
@@ -96,7 +102,7 @@ final class RequestUndo implements UndoRules {
                     : services.quotas().of(ended.user());
             changes.restore(successor, wish(ended, how), quota, how.isDryRun());
             if (!how.isDryRun()) {
-                unnote(ended);
+                withdrawUndo(ended);
             }
             return isExpired ? "it has no expiry now" : "";
         });
@@ -109,27 +115,23 @@ final class RequestUndo implements UndoRules {
                 .withOptions(content.options().toBuilder()
                         .userAllocations(content.allocations())
                         .build());
-        // Without a copy the request is unfinished, and the requests of one unpin can differ in their depth.
-        long bytes = records.unpins()
-                .of(ended)
-                .filter(note ->
-                        note.versions().size() == 1 && !content.allocations().isEmpty())
-                .map(UnpinRecords.Row::bytes)
-                .orElse(Request.UNKNOWN);
+        // Without a copy the request is unfinished.
+        long bytes = content.allocations().isEmpty() ? Request.UNKNOWN : Math.max(Request.UNKNOWN, ended.size());
         return new RequestChanges.Wish(preferring, null, bytes, how.parts());
     }
 
-    /** The note would otherwise let the user undo an operator's unpin of the restored request too. */
-    private void unnote(Request restored) {
-        records.unpins().of(restored).ifPresent(note -> {
-            List<Long> left = note.versions().stream()
-                    .filter(version -> records.ended(note.cid(), version)
-                            .filter(other -> !restored.succeeds(other))
-                            .isPresent())
-                    .toList();
-            records.unpins()
-                    .replace(restored.user(), new UnpinRecords.Row(note.cid(), note.millis(), Request.UNKNOWN, left));
-        });
+    /** The user could otherwise undo an operator's unpin of the restored request too. */
+    private void withdrawUndo(Request restored) {
+        records.commit(
+                records.ends(restored.cid(), 0)
+                        .filter(end -> isOwnUnpin(end.claim())
+                                && RequestRecords.restorable(end)
+                                        .filter(restored::succeeds)
+                                        .isPresent())
+                        .take(Integer.MAX_VALUE),
+                (commit, end) -> records.table()
+                        .changeEnd(commit, end.withEnd(new ClaimEnd(end.claim().endedAt(), ClaimEnd.Reason.UNKNOWN))),
+                RecordCommit.Durability.LOCAL);
     }
 
     @Override

@@ -42,6 +42,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordCounter;
 import org.pinion.spi.records.RecordCounts.Count;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * Keeps the {@linkplain RecordCounter counters} and the {@link RecordJournal} in step with the records. The rows are local to a peer, and are
@@ -163,10 +164,10 @@ public final class RecordCounters {
     }
 
     private static void tally(Map<String, Count> deltas, List<RecordCounter> counters, byte[] value, int sign) {
-        Map<String, Object> fields;
+        Map<?, ?> fields;
         try {
-            fields = Documents.fields(value);
-        } catch (IllegalArgumentException noJson) {
+            fields = value.length > 0 && value[0] == '{' ? Documents.fields(value) : RowFields.decode(value);
+        } catch (IllegalArgumentException noMap) {
             return;
         }
         for (RecordCounter counter : counters) {
@@ -179,7 +180,7 @@ public final class RecordCounters {
         }
     }
 
-    private static @Nullable Object field(Map<String, Object> fields, String path) {
+    private static @Nullable Object field(Map<?, ?> fields, String path) {
         Object value = fields;
         for (String name : path.split("\\.", -1)) {
             value = value instanceof Map<?, ?> object ? object.get(name) : null;

@@ -40,6 +40,11 @@ record SavedVersions(VersionKind kind, VersionClaims claims, String table) imple
     private static final String NO_PLACE = "";
 
     @Override
+    public List<String> tables() {
+        return List.of(table);
+    }
+
+    @Override
     public Cursor<Saved> claims(Function<String, Cursor<ClusterRecord>> tables) {
         // One record ahead tells where the rows of a name end.
         Map<String, NameRow> rows = new HashMap<>();

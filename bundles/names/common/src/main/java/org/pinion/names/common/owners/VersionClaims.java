@@ -53,7 +53,7 @@ public final class VersionClaims implements ClaimRecords {
 
     VersionClaims(VersionKind kind, TableRows<?> table) {
         this.kind = kind;
-        sources = List.of(new Source(table, this::keyOf, row -> HistoryPruning.endTimeOf(kind.store(), row)));
+        sources = List.of(new Source(table, "", this::keyOf, row -> HistoryPruning.endTimeOf(kind.store(), row)));
     }
 
     private Optional<String> keyOf(String row) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * The settings that a command has left out. They follow the version before it, which the command's peer may not have known.

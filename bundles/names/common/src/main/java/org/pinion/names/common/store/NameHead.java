@@ -16,6 +16,7 @@ package org.pinion.names.common.store;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * The operator's last decision about a whole name. Versions end by this record and never by a deletion, because a record that is

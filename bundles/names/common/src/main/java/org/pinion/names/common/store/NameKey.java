@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import org.pinion.ipld.dag.ipns.IpnsNames;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * An encrypted private key of a name.

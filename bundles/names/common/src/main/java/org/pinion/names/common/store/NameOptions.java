@@ -17,6 +17,7 @@ import java.util.Map;
 import org.pinion.common.site.HiddenFiles;
 import org.pinion.names.common.store.Inheritance.Setting;
 import org.pinion.spi.names.SiteOptions;
+import org.pinion.toolkit.table.RowFields;
 
 /** How a name is served, and which hidden files it publishes. */
 public record NameOptions(SiteOptions site, HiddenFiles hidden) {

@@ -43,6 +43,7 @@ import org.pinion.spi.records.RecordQuorum;
 import org.pinion.toolkit.internal.PinAliases;
 import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.RowCodec;
+import org.pinion.toolkit.table.RowFields;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
 import org.slf4j.Logger;

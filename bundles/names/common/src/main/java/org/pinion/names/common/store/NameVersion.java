@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * A switch of a name to replicated content.

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * Content that is being replicated so that a name can switch to it. It is a lease on the pin: if its peer dies, it ends by itself.

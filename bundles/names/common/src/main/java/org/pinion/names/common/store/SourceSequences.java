@@ -14,6 +14,7 @@
 package org.pinion.names.common.store;
 
 import java.util.Map;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * The sequence numbers of the IPNS records through which a followed name was resolved.

@@ -16,6 +16,7 @@ package org.pinion.names.common.store;
 import java.util.HashMap;
 import java.util.Map;
 import org.pinion.ipld.dag.DagCbor;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * The number of a version, and the name's options from that version on.

@@ -15,6 +15,7 @@ package org.pinion.names.common.store;
 
 import java.time.Instant;
 import java.util.Map;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * Says that a version or an attempt has ended. It is a row of its own, so that no concurrent write undoes it.

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.DagCbor;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * What is known about the run that made a version.

@@ -22,6 +22,7 @@ import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Multiaddr;
 import org.pinion.names.common.store.Inheritance.Setting;
 import org.pinion.spi.PinOptions;
+import org.pinion.toolkit.table.RowFields;
 
 /**
  * How the versions of a name are kept.
