@@ -309,31 +309,13 @@ record VersionCommits(BucketTables tables, ObjectPins pins, Executors executors)
 
     /** Returns false if a commit is rejected even without its pins, which are then left to their review. */
     private static boolean tryCommit(Commit commit) {
-        boolean hadPins = commit.hasPins();
-        if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
-            return true;
-        }
-        commit.dropPins();
-        return hadPins && commit.commit(Durability.MAJORITY) != Outcome.REJECTED;
+        return commit.commitOrDropPins(Durability.MAJORITY) != Outcome.REJECTED;
     }
 
-    /** For a commit without conditions of its own. With pins it is sent only once, whereas without them it waits for an election. */
+    /** For a commit without conditions of its own. */
     static void commit(Commit commit) {
-        if (commit.hasPins()) {
-            try {
-                if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
-                    return;
-                }
-            } catch (ClusterException e) {
-                if (e.code() != ErrorCode.UNAVAILABLE) {
-                    throw e;
-                }
-            }
-            // Repeating its ends is harmless.
-            commit.dropPins();
-        }
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            if (commit.commit(Durability.MAJORITY) != Outcome.REJECTED) {
+            if (tryCommit(commit)) {
                 return;
             }
         }

@@ -21,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
@@ -36,20 +35,16 @@ import org.pinion.spi.placement.ReplicaMover;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.internal.ContentWait;
 import org.pinion.toolkit.internal.MemberState;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;
-import org.pinion.toolkit.internal.NewContent;
 import org.pinion.toolkit.internal.RetainedContent;
 import org.pinion.toolkit.internal.StorageRule;
 
 /** Finds out for an import whether a member has a complete copy of content, pinned or in its trash, and whether that is stored. For one thread; blocks. */
 final class ContentCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(500);
-
-    /** For so many polls in a row without a new copy, an import waits for the pins that it has just written. */
-    private static final int PATIENT_POLLS = 30;
 
     private final Parts parts;
     private final InstantSource clock;
@@ -57,7 +52,7 @@ final class ContentCheck {
     /** What each of the contents lacks that had a copy but were not stored at the last look. */
     private final Map<Cid, String> shortfalls = new HashMap<>();
 
-    private int idlePolls;
+    private final ContentWait copies = ContentWait.forCopies();
 
     /** What the members have of a CID. */
     enum Found {
@@ -94,16 +89,15 @@ final class ContentCheck {
     /** As {@link #findSettled}, but it waits for the first and the further copies as long as some of them are completed. */
     Map<Cid, Found> await(List<Claim> claims) {
         Map<Cid, Found> found = findSettled(claims);
-        List<Claim> pending = pending(claims, found);
-        while (!pending.isEmpty() && idlePolls < PATIENT_POLLS) {
-            Waits.pause(POLL, new CompletableFuture<>());
-            Map<Cid, Found> before = Map.copyOf(found);
-            found.putAll(find(pending));
-            List<Claim> left = pending(pending, found);
-            idlePolls = left.size() < pending.size() || !found.equals(before) ? 0 : idlePolls + 1;
-            pending = left;
-        }
-        return found;
+        return copies.await(
+                () -> {
+                    found.putAll(find(pending(claims, found)));
+                    return found;
+                },
+                latest -> pending(claims, latest).stream()
+                        .map(claim -> Map.entry(claim.cid(), latest.getOrDefault(claim.cid(), Found.UNKNOWN)))
+                        .toList(),
+                Duration.ZERO);
     }
 
     /** Only a pin gets further copies. */
@@ -118,7 +112,7 @@ final class ContentCheck {
     /** What the members have of the content of claims, after a moment for that of writes which have no pin yet. */
     Map<Cid, Found> findSettled(List<Claim> claims) {
         shortfalls.clear();
-        return NewContent.await(
+        return ContentWait.forNewClaims(
                 clock,
                 () -> find(claims),
                 found -> claims.stream().filter(claim -> found.get(claim.cid()) != Found.COMPLETE));
@@ -181,8 +175,8 @@ final class ContentCheck {
                 parts.of(ReplicaMover.class).get().surveyAll(questions);
         for (int i = 0; i < questions.size(); i++) {
             Pin pin = questions.get(i).pin();
-            CopySurvey copies = Waits.await(surveys.get(i), TIMEOUT, "asking for the copies of " + pin.cid());
-            Found sum = sum(copies.states().values());
+            CopySurvey states = Waits.await(surveys.get(i), TIMEOUT, "asking for the copies of " + pin.cid());
+            Found sum = sum(states.states().values());
             found.put(pin.cid(), sum);
             if (sum == Found.COMPLETE) {
                 noteShortfall(
@@ -191,7 +185,7 @@ final class ContentCheck {
                                 StorageRule.Allocation.of(pin),
                                 pin.options().replicationMin(),
                                 snapshot,
-                                copies::state));
+                                states::state));
             }
         }
         return found;

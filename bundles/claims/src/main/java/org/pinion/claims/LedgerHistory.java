@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.pinion.common.Cursors;
 import org.pinion.common.SortedMerge;
 import org.pinion.spi.ClusterException;
@@ -34,8 +33,6 @@ import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.UndoRules;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.table.Commits;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The ended claims of all kinds. Thread-safe. */
 final class LedgerHistory implements ClaimHistory {
@@ -44,7 +41,6 @@ final class LedgerHistory implements ClaimHistory {
             .reversed()
             .thenComparing(claim -> claim.id().toString())
             .thenComparing(Claim::cid);
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.claims");
 
     private final Ledger ledger;
     private final Parts parts;
@@ -77,7 +73,7 @@ final class LedgerHistory implements ClaimHistory {
         if (kinds.isEmpty()) {
             return List.of();
         }
-        ClusterException outage = catchUp();
+        ClusterException outage = new Commits(parts).catchUpIfPossible().orElse(null);
         List<KindLedger> used = kinds.stream().filter(KindLedger::hasRecords).toList();
         if (outage != null
                 && used.stream()
@@ -85,21 +81,6 @@ final class LedgerHistory implements ClaimHistory {
             throw outage;
         }
         return used.stream().map(KindLedger::history).toList();
-    }
-
-    /** Returns why this peer may lack records, or null. */
-    private @Nullable ClusterException catchUp() {
-        Commits commits = new Commits(parts);
-        try {
-            commits.catchUp();
-        } catch (ClusterException e) {
-            LOG.debug("the ended claims of this peer may be outdated: {}", e.getMessage());
-            return e;
-        }
-        return commits.isBehind()
-                ? new ClusterException(
-                        ErrorCode.UNAVAILABLE, "this peer lacks recent records; try again, or use another peer")
-                : null;
     }
 
     @Override

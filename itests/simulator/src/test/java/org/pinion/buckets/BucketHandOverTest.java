@@ -92,7 +92,8 @@ class BucketHandOverTest {
             assertThat(buckets.buckets(0).open(BOB, BUCKET).parts(upload, 0, 10))
                     .hasSize(1);
             assertThat(buckets.pins()).hasSameElementsAs(kept);
-            assertThat(new BucketUsage(buckets.tables(0)).bytesByUser()).isEqualTo(Map.of("bob", 2000L));
+            assertThat(List.of(buckets.chargedBytes(0, "ada"), buckets.chargedBytes(0, "bob")))
+                    .containsExactly(0L, 2000L);
             BucketCluster.restore(new SimulatedClient(cluster.peer(0), BOB, ""), "pin=photos", "as-of=" + then);
             assertThat(buckets.objects(0, BOB, BUCKET)).isEqualTo(Map.of("a", content(1)));
             return hasCrashed;

@@ -89,7 +89,9 @@ class BucketSweepTest {
 
         buckets.put(0, "new", 100);
         cluster.run(Duration.ofMinutes(5));
-        assertThat(scanned).isNotEmpty().allMatch(key -> key.contains("/new\0") || key.contains(cid(100).toString()));
+        assertThat(scanned)
+                .isNotEmpty()
+                .allMatch(key -> key.contains("/new\0") || key.contains(ClaimTable.keyOf(cid(100), "")));
         assertNoTasks();
     }
 

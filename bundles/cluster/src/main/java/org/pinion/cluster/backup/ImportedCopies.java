@@ -21,7 +21,6 @@ import java.util.function.Consumer;
 import org.pinion.common.Waits;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
-import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.NotRestored;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
@@ -29,6 +28,7 @@ import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.spi.stored.StorageStatus;
 import org.pinion.spi.stored.StorageWatch;
+import org.pinion.toolkit.internal.ContentWait;
 
 /**
  * Waits until the imported pins of objects and versions are stored, and names the others. A key or a name promises its content, whereas any
@@ -41,23 +41,23 @@ final class ImportedCopies {
     private static final Set<String> KINDS = Set.of("object", "version", "name");
     private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(1);
 
-    /** The import stops waiting when no pin has become stored for this long. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
-
     /** Time enough for the holders to report, which each page gets. */
     private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
 
-    private final Executors executors;
     private final Part<PinState> state;
     private final Part<PinStorage> storage;
     private final Consumer<NotRestored> missing;
     private final List<Pin> page = new ArrayList<>();
-    private Duration patience = PATIENCE;
+    private final ContentWait wait = ContentWait.forCopies();
 
-    private record Watched(Pin pin, StorageWatch watch) {}
+    private record Watched(Pin pin, StorageWatch watch) {
+        StorageStatus copies() {
+            return Waits.await(watch.next(Duration.ZERO), STATUS_TIMEOUT, "asking for the copies of " + pin.cid());
+        }
+    }
 
-    ImportedCopies(Executors executors, Part<PinState> state, Part<PinStorage> storage, Consumer<NotRestored> missing) {
-        this.executors = executors;
+    ImportedCopies(Part<PinState> state, Part<PinStorage> storage, Consumer<NotRestored> missing) {
+
         this.state = state;
         this.storage = storage;
         this.missing = missing;
@@ -80,24 +80,13 @@ final class ImportedCopies {
                     open.add(new Watched(saved, storage.get().watch(saved.cid())));
                 }
             }
-            long deadlineNanos = executors.nanoTime() + patience.toNanos();
-            for (Watched one : open) {
-                StorageStatus copies;
-                do {
-                    Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - executors.nanoTime()));
-                    copies = Waits.await(
-                            one.watch.next(left), STATUS_TIMEOUT, "asking for the copies of " + one.pin.cid());
-                } while (!copies.isStored() && executors.nanoTime() - deadlineNanos < 0);
-                if (copies.isStored() && patience.equals(PATIENCE)) {
-                    deadlineNanos = executors.nanoTime() + PATIENCE.toNanos();
-                } else if (!copies.isStored()) {
-                    patience = FIRST_REPORT;
-                    missing.accept(new NotRestored(
-                            one.pin.options().name() + " with the content " + one.pin.cid(),
-                            NotRestored.lacksCopies(copies),
-                            one.pin.type() != PinType.META));
-                }
-            }
+            List<Watched> lacking = new ArrayList<>(open);
+            wait.await(
+                    () -> lacking.removeIf(one -> one.copies().isStored()), any -> List.copyOf(lacking), FIRST_REPORT);
+            lacking.forEach(one -> missing.accept(new NotRestored(
+                    one.pin.options().name() + " with the content " + one.pin.cid(),
+                    NotRestored.lacksCopies(one.copies()),
+                    one.pin.type() != PinType.META)));
         } finally {
             open.forEach(one -> one.watch.close());
             page.clear();

@@ -112,7 +112,7 @@ final class PinsetImporter implements PinsetImport {
 
         private final List<NotRestored> notRestored = new ArrayList<>();
 
-        private final ImportedCopies copies = new ImportedCopies(executors, state, storage, notRestored::add);
+        private final ImportedCopies copies = new ImportedCopies(state, storage, notRestored::add);
         private boolean removing;
         private boolean done;
         private long added;

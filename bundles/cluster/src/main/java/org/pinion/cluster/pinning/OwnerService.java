@@ -28,6 +28,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
+import org.pinion.spi.PinType;
 import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.internal.PinWrite;
 import org.pinion.spi.exec.Executors;
@@ -220,6 +221,12 @@ final class OwnerService implements PinOwners, OwnerLookup, OperatorPins {
     @Override
     public CompletionStage<Void> reconcile(Cid cid, InlinePermit permit) {
         return reconciler.adjust(cid, permit).thenAccept(done -> {});
+    }
+
+    @Override
+    public Optional<DerivedPin> firstPin(PinOwner owner, Pin content) {
+        expiry.expectOwners();
+        return content.type() == PinType.DATA ? derived.firstPin(owner, content, 0) : Optional.empty();
     }
 
     @Override

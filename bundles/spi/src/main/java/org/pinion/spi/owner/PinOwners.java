@@ -37,6 +37,14 @@ public interface PinOwners {
     CompletionStage<Void> reconcile(Cid cid, InlinePermit permit);
 
     /**
+     * The pin of content that has none, for the commit that writes the record of this owner. Blocks on the disk.
+     *
+     * @param content as in {@link Claim}
+     * @return empty if the pin has to be {@linkplain #claim claimed} after that commit
+     */
+    Optional<DerivedPin> firstPin(PinOwner owner, Pin content);
+
+    /**
      * The removal of a pin that lists no other owner, for the commit that ends this one. That commit has to require that the owner's kind has no
      * other record of the CID. Blocks on the disk.
      *

@@ -330,13 +330,12 @@ public final class ClaimTable extends ClaimReader {
         return commit.requireFirstKey(live, prefix + start, firstPlace.isEmpty() ? "" : prefix + firstPlace);
     }
 
-    /**
-     * Adds the removal of a pin to the commit that ends its claim, unless it has further ones of this kind. The order has to be
-     * {@link Order#PLACE}.
-     */
+    /** Adds the removal of a pin to the commit that ends its claim, unless it has further ones of this kind. */
     public void removePin(Commit commit, DerivedPin removal, ClaimReader reader, String key, String place) {
         String ofCid = prefix + keyOf(removal.pin().cid(), "");
-        if (commit.addPin(removal, reader.placeRows(), ofCid, (only, any) -> only.equals(prefix + key))) {
+        if (order != Order.PLACE) {
+            var unused = commit.addPin(removal, reader.liveRows(), ofCid, (only, any) -> only.equals(prefix + place));
+        } else if (commit.addPin(removal, reader.placeRows(), ofCid, (only, any) -> only.equals(prefix + key))) {
             quiet(commit, key, place, true, true);
         }
     }

@@ -26,6 +26,8 @@ import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCommit;
@@ -95,6 +97,12 @@ public final class Commit {
         return condition.isPresent();
     }
 
+    /** Adds a pin that follows from the writes of this commit alone. */
+    public Commit addPin(DerivedPin pin) {
+        pins.add(pin);
+        return this;
+    }
+
     /** Makes the change of a row {@linkplain RecordCommit.Write#isQuiet quiet}, for as long as the commit has its pins. */
     public Commit quiet(TableRows<?> rows, String key) {
         quietWithPins.add(List.of(rows.table.name, key));
@@ -104,13 +112,6 @@ public final class Commit {
     /** Whether {@link #addPin} has added one. */
     public boolean hasPins() {
         return !pins.isEmpty();
-    }
-
-    /** Leaves the pins to their review, with all that they have added to this commit. */
-    public void dropPins() {
-        pins.clear();
-        conditionsOfPins.clear();
-        quietWithPins.clear();
     }
 
     /** The number of its writes, for a caller that has to stay within {@link RecordCommit#MAX_WRITES}. */
@@ -134,6 +135,29 @@ public final class Commit {
                 commitAsync(durability), TableRows.TIMEOUT, "writing the records, which may still take effect,");
         changedKeys.forEach(TableRows::refreshView);
         return outcome;
+    }
+
+    /**
+     * As {@link #commit}, but if that is rejected or gets no response with its pins, it is repeated without them. A commit with pins is sent
+     * only once, whereas one without waits for an election. Repeating its writes must be harmless. {@link #hasPins} then says which it was.
+     */
+    public Outcome commitOrDropPins(Durability durability) {
+        if (hasPins()) {
+            try {
+                Outcome outcome = commit(durability);
+                if (outcome != Outcome.REJECTED) {
+                    return outcome;
+                }
+            } catch (ClusterException e) {
+                if (e.code() != ErrorCode.UNAVAILABLE) {
+                    throw e;
+                }
+            }
+            pins.clear();
+            conditionsOfPins.clear();
+            quietWithPins.clear();
+        }
+        return commit(durability);
     }
 
     /** As {@link #commit} without blocking. The views follow shortly after the stage, whose completions must not block. */

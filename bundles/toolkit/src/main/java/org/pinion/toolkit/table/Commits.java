@@ -14,9 +14,12 @@
 package org.pinion.toolkit.table;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.pinion.common.Waits;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommits;
@@ -33,7 +36,7 @@ import org.pinion.spi.records.RecordReader;
  * }</pre>
  */
 public final class Commits {
-    private static final Duration BRIEF_WAIT = Duration.ofSeconds(5);
+    private static final Duration BRIEF_WAIT = Duration.ofSeconds(10);
 
     private final Part<RecordCommits> service;
     private final Part<RecordQuorum> quorum;
@@ -65,11 +68,24 @@ public final class Commits {
         Waits.await(quorum.call(RecordQuorum::catchUp), TableRows.TIMEOUT, "catching up with a majority");
     }
 
-    /** Blocks for up to 5 s until this peer has what a majority has acknowledged. It is for work that has to go on without a majority, so it never fails. */
-    public void catchUpIfPossible() {
-        if (service.now() instanceof RecordQuorum current) {
-            var unused = Waits.pause(BRIEF_WAIT, current.catchUp().toCompletableFuture());
+    /**
+     * Blocks for up to 10 s until this peer has what a majority has acknowledged. It is for work that can go on without a majority, so it
+     * never fails, and does not wait for members that are offline.
+     *
+     * @return why this peer may lack records; empty if it has caught up
+     */
+    public Optional<ClusterException> catchUpIfPossible() {
+        try {
+            if (service.now() instanceof RecordQuorum current) {
+                Waits.await(current.catchUp(), BRIEF_WAIT, "catching up with a majority");
+            }
+        } catch (ClusterException e) {
+            return Optional.of(e);
         }
+        return isBehind()
+                ? Optional.of(new ClusterException(
+                        ErrorCode.UNAVAILABLE, "this peer lacks recent records; try again, or use another peer"))
+                : Optional.empty();
     }
 
     /** As {@link RecordCommits#isBehind}, and true while that service is absent. Never blocks. */

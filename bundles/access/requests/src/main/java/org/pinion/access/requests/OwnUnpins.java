@@ -14,8 +14,10 @@
 package org.pinion.access.requests;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.internal.SelfService;
 
@@ -37,11 +39,15 @@ final class OwnUnpins {
             List<Request> ending =
                     records.of(cid, user).stream().filter(selected).toList();
             services.indexer().beforeEnding(ending);
-            records.end(
-                    ending.stream()
-                            .map(request -> request.withSize(services.pins().size(request)))
-                            .toList(),
-                    SelfService.of(services.parts()).restore() ? ClaimEnd.Reason.DELETED : ClaimEnd.Reason.UNKNOWN);
+            List<Request> sized = ending.stream()
+                    .map(request -> request.withSize(services.pins().size(request)))
+                    .toList();
+            ClaimEnd.Reason reason =
+                    SelfService.of(services.parts()).restore() ? ClaimEnd.Reason.DELETED : ClaimEnd.Reason.UNKNOWN;
+            (sized.size() == 1 ? services.pins().removalWith(sized.get(0)) : Optional.<DerivedPin>empty())
+                    .ifPresentOrElse(
+                            removal -> records.endWithPin(sized.get(0), reason, removal),
+                            () -> records.end(sized, reason));
             return ending;
         });
     }

@@ -41,13 +41,14 @@ import org.pinion.spi.exec.Workers;
 import org.pinion.spi.owner.PinTerms;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.PlacementRules;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.internal.UploadTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes and ends requests. A request is written before its pin and ends before its pin is removed, so a crash in between leaves
+ * Makes and ends requests. Under Raft, a pin begins and ends in the commit of its only request. Otherwise a request is written before its pin and ends before its pin is removed, so a crash in between leaves
  * something that the ledger of claims or {@link InterruptedWriteJob} completes. Blocks; any thread.
  */
 final class RequestChanges {
@@ -358,13 +359,20 @@ final class RequestChanges {
         }
         Pin written;
         try {
-            putWithinQuota(request, quota, credited);
-
             PinOptions options = request.pin().options().toBuilder()
                     .userAllocations(wish.pin().options().userAllocations())
                     .build();
-
-            written = pins.claim(request, wish.pin().withOptions(options), wish.parts(), leaving);
+            Pin content = wish.pin().withOptions(options);
+            // A quota is checked after the write of the request, and a refused one must not have had a pin.
+            DerivedPin first = isLimited || stored != null || !leaving.isEmpty()
+                    ? null
+                    : pins.firstPin(request, content).orElse(null);
+            if (first == null) {
+                putWithinQuota(request, quota, credited);
+            }
+            written = first != null && records.putWithPin(request, first)
+                    ? first.pin()
+                    : pins.claim(request, content, wish.parts(), leaving);
         } catch (RuntimeException e) {
             ownWrites.end(request);
             undo(request, e);

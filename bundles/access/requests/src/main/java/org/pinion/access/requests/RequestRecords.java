@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.pinion.common.Cursors;
-import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -40,6 +39,7 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.claim.Claim;
@@ -196,6 +196,21 @@ final class RequestRecords {
         send(put(commits.begin(), request), RecordCommit.Durability.LOCAL);
     }
 
+    /** Writes a request, and returns whether its commit has had the pin. */
+    boolean putWithPin(Request request, DerivedPin pin) {
+        Commit commit = put(commits.begin(), request).addPin(pin);
+        send(commit, RecordCommit.Durability.LOCAL);
+        return commit.hasPins();
+    }
+
+    /** Ends a request, and removes its pin with it unless that has another request. */
+    void endWithPin(Request request, ClaimEnd.Reason reason, DerivedPin removal) {
+        Commit commit = commits.begin();
+        end(commit, request, reason);
+        table.removePin(commit, removal, table, claimKey(request.cid(), request.version()), request.key());
+        send(commit, RecordCommit.Durability.LOCAL);
+    }
+
     Commit put(Commit commit, Request request) {
         return table.put(commit, toRow(request));
     }
@@ -224,8 +239,7 @@ final class RequestRecords {
     }
 
     private static void send(Commit commit, RecordCommit.Durability durability) {
-        if (Waits.await(commit.commitAsync(durability), WRITE_TIMEOUT, "writing a pin request")
-                == RecordCommit.Outcome.REJECTED) {
+        if (commit.commitOrDropPins(durability) == RecordCommit.Outcome.REJECTED) {
             throw new ClusterException(
                     ErrorCode.UNAVAILABLE, "the pin request is being changed at another peer; try again");
         }

@@ -15,6 +15,7 @@ package org.pinion.access.requests;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ import org.pinion.spi.exec.InlinePermit;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
+import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.state.internal.PinState;
 
 /** The cluster's pins as this bundle reads and claims them. Blocks; any thread. */
@@ -86,6 +88,16 @@ final class SharedPins {
         return shared == null || (shared.type() == PinType.DATA && shared.maxDepth() == 0)
                 ? Request.UNKNOWN
                 : known.sizeAtDepth(shared).orElse(Request.UNKNOWN);
+    }
+
+    /** See {@link PinOwners#firstPin}. */
+    Optional<DerivedPin> firstPin(Request request, Pin content) {
+        return owners.get().firstPin(RequestRecords.toRow(request).claim().owner(), content);
+    }
+
+    /** See {@link PinOwners#removalWith}. */
+    Optional<DerivedPin> removalWith(Request request) {
+        return owners.get().removalWith(request.cid(), request.ownerId());
     }
 
     /** Writes the pin for a request whose record is durable; see {@link PinOwners.Claim}. */

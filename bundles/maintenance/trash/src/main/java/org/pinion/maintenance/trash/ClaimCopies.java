@@ -26,7 +26,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.Claim;
-import org.pinion.toolkit.internal.NewContent;
+import org.pinion.toolkit.internal.ContentWait;
 
 /** Finds the content of claims: in the pin set if somebody still keeps it, and otherwise in the trash. For one thread at a time; blocks. */
 record ClaimCopies(TrashScope scope, PinState state) {
@@ -70,7 +70,7 @@ record ClaimCopies(TrashScope scope, PinState state) {
 
     /** As {@link #find}, but it looks again if a write may have no pin yet, or a holder may not have heard of an unpin. */
     List<Found> findSettled(List<Claim> claims) {
-        List<Found> found = NewContent.await(
+        List<Found> found = ContentWait.forNewClaims(
                 scope.cluster().clock(),
                 () -> find(claims),
                 all -> all.stream().filter(one -> !one.isAvailable()).map(Found::claim));

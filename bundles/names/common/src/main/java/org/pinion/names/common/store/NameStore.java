@@ -13,7 +13,6 @@
  */
 package org.pinion.names.common.store;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,26 +27,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.pinion.common.Waits;
 import org.pinion.ipld.dag.DagCbor;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.exec.Executors;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordCommit.Durability;
-import org.pinion.spi.records.RecordQuorum;
 import org.pinion.toolkit.internal.PinAliases;
 import org.pinion.toolkit.table.Commits;
 import org.pinion.toolkit.table.RowCodec;
 import org.pinion.toolkit.table.RowFields;
 import org.pinion.toolkit.table.TableRows;
 import org.pinion.toolkit.table.TableView;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the table of a {@link Namespace}, and keeps it in memory. Each version, attempt and key has a
@@ -65,15 +59,12 @@ public final class NameStore {
     /** What the key of a {@link VersionEnd} ends with, for the policy of a table. Its ID therefore comes before its kind. */
     public static final String END_SUFFIX = " end";
 
-    private static final Logger LOG = LoggerFactory.getLogger("org.pinion.names.common");
-
     /** More than a version a minute leaves in a week. Each switch costs time in proportion to the history. */
     private static final int MAX_RELEASED = 12_000;
 
     /** The limit once the table is a quarter full, which leaves the rest to the names that change less often. */
     private static final int MAX_RELEASED_WHEN_LARGE = 1_000;
 
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
     private static final String VERSION = "version";
     private static final String ATTEMPT = "attempt";
     private static final String KEY = "key";
@@ -86,7 +77,6 @@ public final class NameStore {
     private final TableView<NameRow> view;
     private final Commits commits;
     private final ShrunkContent shrunk;
-    private final Part<RecordQuorum> quorum;
 
     private final NavigableMap<String, VersionHistory> histories = new ConcurrentSkipListMap<>();
 
@@ -113,7 +103,6 @@ public final class NameStore {
         view = rows.view(executors, MAX_ROWS);
         commits = new Commits(parts);
         shrunk = new ShrunkContent(parts.of(PinSizes.class));
-        quorum = parts.of(RecordQuorum.class);
     }
 
     /** Loads the table in the background. {@code onChange} gets the changes, also after the first load, and must not block. */
@@ -313,14 +302,7 @@ public final class NameStore {
      * Catches up with the records of a majority if it can, and returns whether it has. It does not wait for members that are offline.
      */
     public boolean catchUp() {
-        boolean isCurrent;
-        try {
-            Waits.await(quorum.call(RecordQuorum::catchUp), CATCH_UP_TIMEOUT, "reading from a majority");
-            isCurrent = !commits.isBehind();
-        } catch (ClusterException e) {
-            LOG.debug("this peer may lack versions: {}", e.getMessage());
-            isCurrent = false;
-        }
+        boolean isCurrent = commits.catchUpIfPossible().isEmpty();
         hasCaughtUp = isCurrent;
         return isCurrent;
     }
