@@ -33,7 +33,6 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.RecordCommit;
-import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.toolkit.claim.BackupRules;
@@ -111,7 +110,7 @@ final class KindLedger implements OwnerSource {
     void start() {
         parts.provide(OwnerSource.class, this);
         kind.backup().ifPresent(rules -> parts.provide(RestoreCheck.class, new ImportCheck(this, rules)));
-        parts.provide(RecordListener.class, (changed, key) -> {
+        TableRows.listenToAll(parts, (changed, key) -> {
             for (ClaimRecords.Source source : sources) {
                 if (source.table().name().equals(changed) && key.startsWith(source.prefix())) {
                     job.wake();

@@ -29,7 +29,6 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.ClusterRecord;
 import org.pinion.spi.records.DerivedPin;
 import org.pinion.spi.records.RecordCounts;
-import org.pinion.spi.records.RecordListener;
 import org.pinion.spi.records.RecordReader;
 import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.toolkit.table.Commit;
@@ -126,7 +125,7 @@ public final class ClaimTable extends ClaimReader {
                         .open(parts),
                 new ClaimConversion(kind, former, parts),
                 codec);
-        parts.provide(RecordListener.class, table::changed);
+        TableRows.listenToAll(parts, table::changed);
         table.storage().listen(() -> {
             table.changes.incrementAndGet();
             table.conversion.mayBeNeeded();

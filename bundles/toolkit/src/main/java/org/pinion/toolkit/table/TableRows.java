@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
@@ -194,6 +195,11 @@ public final class TableRows<R> extends TableReader<R> {
     /** Passes the key of each row that any peer writes or deletes to a listener, which must not block. */
     public void listen(Consumer<String> changed) {
         listen(changed, () -> {});
+    }
+
+    /** As {@link #listen(Consumer)} for all tables, with the name of each, until the parts are closed. One listener is cheaper than several. */
+    public static void listenToAll(Parts parts, BiConsumer<String, String> changed) {
+        parts.provide(RecordListener.class, changed::accept);
     }
 
     /** As {@link #listen(Consumer)}. {@code reordered} is called before changes that are not in the order of their writes. */
