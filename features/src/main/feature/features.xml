@@ -140,7 +140,7 @@
     <bundle start-level="50">mvn:org.pinion/org.pinion.json/${project.version}</bundle>
   </feature>
   <feature name="pinion-toolkit" description="Jobs, tables, queries and guards, on which features are built" version="${project.version}">
-    <details>Also uses, if installed: pinion-access-users, pinion-consensus-raft, pinion-events, pinion-maintenance-sizes, pinion-policy</details>
+    <details>Also uses, if installed: pinion-access-users, pinion-api-content, pinion-consensus-raft, pinion-events, pinion-maintenance-sizes, pinion-policy</details>
     <feature>pinion-json</feature>
     <bundle start-level="50">mvn:org.pinion/org.pinion.toolkit/${project.version}</bundle>
   </feature>

@@ -17,6 +17,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.CodecRegistry;
 import org.pinion.ipld.dag.DagPb;
@@ -43,13 +44,20 @@ final class CarRoots implements Roots {
     private final AddParams params;
     private final Predicate<Cid> here;
     private final Elsewhere elsewhere;
-    private final Missing missing = new Missing();
+    private final Missing missing;
     private final Session session;
     private final AddOutput output;
     private boolean direct;
 
     /** Looks for what the archive lacks with {@code here} and {@code elsewhere}. */
-    CarRoots(AddParams params, Session session, AddOutput output, Predicate<Cid> here, Elsewhere elsewhere) {
+    CarRoots(
+            AddParams params,
+            Session session,
+            AddOutput output,
+            Predicate<Cid> here,
+            Elsewhere elsewhere,
+            @Nullable RestrictedUploader uploader) {
+        missing = new Missing(uploader);
         this.params = params;
         this.here = here;
         this.elsewhere = elsewhere;
@@ -92,6 +100,7 @@ final class CarRoots implements Roots {
                 session.put(block, block.data().length);
             }
             direct = params.pin().mode() == PinMode.DIRECT && !params.shard() && hasRoot && !hasOthers;
+            missing.checkReadable();
             if (!params.noPin() && !direct) {
                 missing.check(here, elsewhere);
             }

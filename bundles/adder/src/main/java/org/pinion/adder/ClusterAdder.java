@@ -40,6 +40,7 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.adder.AddOutput;
 import org.pinion.spi.adder.AddParams;
 import org.pinion.spi.adder.AddSource;
@@ -66,11 +67,13 @@ import org.pinion.spi.ipfsnode.NodeBlocks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.ContentWrites;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.internal.MembershipSnapshot;
 import org.pinion.toolkit.internal.QuotaAwareTarget;
 import org.pinion.toolkit.internal.UploadLookups;
+import org.pinion.toolkit.internal.UploadedBlocks;
 
 /**
  * Adds files: the calling thread reads and hashes, destinations store meanwhile; then every root is pinned with the peers
@@ -100,6 +103,8 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
     private final Part<SizeRecorder> sizes;
     private final Part<ContentWrites> writes;
     private final Guards guards;
+    private final ReadGuard reads;
+    private final SentBlocks sent;
     private final Workers hashers;
     private final HashPool hashes;
     private final MemoryBudget memory;
@@ -120,10 +125,13 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         sizes = parts.of(SizeRecorder.class);
         writes = parts.of(ContentWrites.class);
         guards = new Guards(parts);
+        reads = new ReadGuard(parts);
+        sent = new SentBlocks(executors::nanoTime);
         int threads = PeerSize.HASH_THREADS.value();
         hashers = executors.workers("adder.hash", threads, threads);
         hashes = new HashPool(hashers, threads);
-        parts.provide(UploadLookups.class, new UploadLookupService(parts, guards));
+        parts.provide(UploadLookups.class, new UploadLookupService(parts, guards, reads));
+        parts.provide(UploadedBlocks.class, sent);
     }
 
     /** Ends dials under way, and who waits for a component. */
@@ -207,6 +215,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         SizeLimit limit = guards.sizeLimit();
         SizeRecorder recorder = sizes.now();
         Denylist denylist = guards.denylist();
+        RestrictedUploader uploader = restricted(target, params);
         try (FolderMemory entries = new FolderMemory(memory);
                 MeteredSession session = new MeteredSession(
                         params.shard()
@@ -215,11 +224,15 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
                         denylist,
                         limit,
                         params,
-                        target::receive)) {
+                        target::receive,
+                        uploader)) {
             Roots builder = params.format().equals("car")
-                    ? new CarRoots(params, session, lines, this::isHere, elsewhere)
-                    : new FileRoots(params, session, lines, elsewhere.blocks(), hashes, entries);
+                    ? new CarRoots(params, session, lines, this::isHere, elsewhere, uploader)
+                    : new FileRoots(params, session, lines, elsewhere.blocks(), hashes, entries, uploader);
             List<Cid> roots = builder.of(source);
+            if (uploader != null) {
+                roots.forEach(uploader::completed);
+            }
             direct.set(builder instanceof CarRoots car && car.isDirect());
             rootSizes.putAll(session.sizes(roots));
             session.finish(roots);
@@ -233,8 +246,22 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         }
     }
 
+    /** Null if the add may link to all content. */
+    private @Nullable RestrictedUploader restricted(AddTarget target, AddParams params) {
+        Caller caller = target instanceof QuotaAwareTarget known ? known.uploader() : null;
+        return caller == null || !reads.restricts(caller)
+                ? null
+                : new RestrictedUploader(
+                        caller, reads, sent, List.of("", "unixfs").contains(params.format()));
+    }
+
     /** The target of the operator's adds. */
     private record Unmetered(Ports.Pinner pinner) implements QuotaAwareTarget {
+        @Override
+        public @Nullable Caller uploader() {
+            return null;
+        }
+
         @Override
         public boolean hasQuota() {
             return false;

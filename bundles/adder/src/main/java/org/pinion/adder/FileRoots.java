@@ -68,14 +68,16 @@ final class FileRoots extends EntryImporter implements Roots {
             AddOutput output,
             Part<IpfsBlocks> network,
             HashPool hashes,
-            FolderMemory memory) {
+            FolderMemory memory,
+            @Nullable RestrictedUploader uploader) {
         super(UploadParams.importOptions(params), params.attributes(), params.wrap(), memory);
         this.hashes = hashes;
         this.params = params;
         this.session = session;
         this.output = output;
         options = UploadParams.importOptions(params);
-        uploaded = params.format().equals(UploadParams.INCREMENTAL) ? new UploadedFiles(session, network) : null;
+        uploaded =
+                params.format().equals(UploadParams.INCREMENTAL) ? new UploadedFiles(session, network, uploader) : null;
     }
 
     @Override

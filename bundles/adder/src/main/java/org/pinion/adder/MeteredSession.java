@@ -39,13 +39,21 @@ final class MeteredSession implements Session {
 
     private final SizeLimit limit;
     private final IntConsumer received;
+    private final @Nullable RestrictedUploader uploader;
     private final Map<Cid, Long> sizes = new HashMap<>();
     private CidSet seen = new CidSet();
     private long bytes;
     private int rootsMade;
     private boolean exact;
 
-    MeteredSession(Session session, Denylist denylist, SizeLimit limit, AddParams params, IntConsumer received) {
+    MeteredSession(
+            Session session,
+            Denylist denylist,
+            SizeLimit limit,
+            AddParams params,
+            IntConsumer received,
+            @Nullable RestrictedUploader uploader) {
+        this.uploader = uploader;
         this.session = session;
         this.denylist = denylist.isEmpty() ? null : denylist;
         this.received = received;
@@ -58,6 +66,9 @@ final class MeteredSession implements Session {
     public void put(Block block, long cumulativeBytes) throws IOException {
         count(block.cid(), block.data().length);
         session.put(block, cumulativeBytes);
+        if (uploader != null) {
+            uploader.received(block);
+        }
     }
 
     @Override

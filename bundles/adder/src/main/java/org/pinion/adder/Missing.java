@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.Hashes;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -37,9 +38,15 @@ final class Missing {
 
     private final CidSet seen = new CidSet();
     /** What blocks so far link to, with the first of these blocks. */
-    private final Map<Multihash, Wanted> wanted = new LinkedHashMap<>();
+    private final Map<Cid, Wanted> wanted = new LinkedHashMap<>();
+
+    private final @Nullable RestrictedUploader uploader;
 
     private boolean tooMany;
+
+    Missing(@Nullable RestrictedUploader uploader) {
+        this.uploader = uploader;
+    }
 
     private record Wanted(Cid cid, @Nullable Cid parent) {
         @Override
@@ -70,22 +77,45 @@ final class Missing {
             tooMany = true;
             return;
         }
-        wanted.remove(block.cid().multihash());
-        seen.add(byHash(block.cid()));
+        wanted.remove(key(block.cid()));
+        seen.add(key(block.cid()));
         links.forEach(link -> want(link, block.cid()));
     }
 
     private void want(Cid cid, @Nullable Cid parent) {
         Multihash hash = cid.multihash();
-        if (tooMany || hash.code() == Multihash.IDENTITY || seen.contains(byHash(cid))) {
+        boolean isInline = hash.code() == Multihash.IDENTITY;
+        if (tooMany || (isInline && uploader == null) || seen.contains(key(cid))) {
             return;
         }
-        wanted.putIfAbsent(hash, new Wanted(cid, parent));
-        tooMany = wanted.size() > MAX_WANTED;
+        // An inlined block needs no data, but it can link to the content of others.
+        if (isInline && hash.digestSize() <= Hashes.MAX_IDENTITY_BYTES) {
+            block(new Block(cid, hash.digest()));
+        } else {
+            wanted.putIfAbsent(key(cid), new Wanted(cid, parent));
+            tooMany = wanted.size() > MAX_WANTED;
+        }
     }
 
-    private static Cid byHash(Cid cid) {
-        return Cid.v1(Cid.RAW, cid.multihash());
+    /** The same bytes have other links under another codec, which only matters if the links have to be readable. */
+    private Cid key(Cid cid) {
+        return uploader == null ? Cid.v1(Cid.RAW, cid.multihash()) : cid.toV1();
+    }
+
+    /** Refuses an archive that lacks a block which its user may not read, however it is going to be pinned. */
+    void checkReadable() {
+        if (uploader == null) {
+            return;
+        }
+        if (tooMany) {
+            throw new ClusterException(
+                    ErrorCode.TOO_LARGE,
+                    "the CAR has too many blocks to check, or more than " + MAX_WANTED
+                            + " links to blocks that come later; add its content in parts");
+        }
+        uploader.anyUnreadable(wanted.keySet()).map(wanted::get).ifPresent(want -> {
+            throw Roots.bad("the CAR lacks " + want + ", which is not in your content; add a complete CAR");
+        });
     }
 
     /**

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pinion.adder.RemoteLeases.Location;
 import org.pinion.common.BoundedMap;
 import org.pinion.common.Waits;
@@ -51,6 +52,10 @@ final class ReferencedBlocks {
 
     private final Session session;
     private final Part<IpfsBlocks> network;
+    private final @Nullable RestrictedUploader uploader;
+
+    /** The client's own references among the pending ones. What is below a readable block needs no check. */
+    private final List<Cid> unchecked = new ArrayList<>();
 
     /** A stack, so that the walk goes deep first and stays small. */
     private final Deque<Claim> pending = new ArrayDeque<>();
@@ -59,7 +64,8 @@ final class ReferencedBlocks {
 
     private record Claim(Cid cid, long cumulativeBytes) {}
 
-    ReferencedBlocks(Session session, Part<IpfsBlocks> network) {
+    ReferencedBlocks(Session session, Part<IpfsBlocks> network, @Nullable RestrictedUploader uploader) {
+        this.uploader = uploader;
         this.session = session;
         this.network = network;
     }
@@ -76,7 +82,11 @@ final class ReferencedBlocks {
     }
 
     void add(Cid cid, long cumulativeBytes) throws IOException {
+        int before = pending.size();
         push(new Claim(cid, cumulativeBytes));
+        if (pending.size() > before) {
+            unchecked.add(cid);
+        }
         // The first lookup chooses the holders, which every line of the output names.
         while (pending.size() >= BlockLookup.MAX_BLOCKS
                 || (!pending.isEmpty() && session.allocations().isEmpty())) {
@@ -117,6 +127,13 @@ final class ReferencedBlocks {
     }
 
     private void resolveBatch() throws IOException {
+        if (uploader != null) {
+            uploader.anyUnreadable(unchecked).ifPresent(cid -> {
+                throw Roots.bad(
+                        UploadParams.BLOCK_IS_GONE + ": " + cid + " (it is not in your content); send its data");
+            });
+        }
+        unchecked.clear();
         List<Optional<Location>> locations = session.locate(
                 pending.stream().limit(BlockLookup.MAX_BLOCKS).map(Claim::cid).toList());
         List<Claim> claims =

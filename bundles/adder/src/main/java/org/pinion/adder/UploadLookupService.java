@@ -16,12 +16,15 @@ package org.pinion.adder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.pinion.adder.RemoteLeases.Location;
 import org.pinion.ipld.dag.Block;
 import org.pinion.ipld.dag.DagLinks;
+import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.json.model.content.BlockLookup;
 import org.pinion.json.model.content.FoundBlocks;
@@ -31,6 +34,7 @@ import org.pinion.spi.access.internal.ByteQuotas;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.BlockLeaseProtocol;
 import org.pinion.toolkit.internal.BlockLeaseProtocol.Terms;
 import org.pinion.toolkit.internal.MemberState;
@@ -47,9 +51,11 @@ final class UploadLookupService implements UploadLookups {
 
     private final Queries queries;
     private final Guards guards;
+    private final ReadGuard reads;
     private final Part<Members> members;
 
-    UploadLookupService(Parts parts, Guards guards) {
+    UploadLookupService(Parts parts, Guards guards, ReadGuard reads) {
+        this.reads = reads;
         this.guards = guards;
         queries = new Queries(parts);
         members = parts.of(Members.class);
@@ -77,7 +83,7 @@ final class UploadLookupService implements UploadLookups {
         }
         List<FoundBlocks.Result> results = new ArrayList<>();
         Map<PeerId, Integer> counts = new TreeMap<>();
-        for (Location location : leases.locate(peers, request.blocks(), lookup(request))) {
+        for (Location location : locateReadable(caller, request, leases, peers)) {
             Block node = location.node();
             results.add(new FoundBlocks.Result(
                     !location.holders().isEmpty(),
@@ -92,6 +98,20 @@ final class UploadLookupService implements UploadLookups {
                         .map(count -> new FoundBlocks.Holder(count.getKey(), count.getValue()))
                         .toList(),
                 UploadedFiles.REPEATABLE_LEAVES);
+    }
+
+    /** What the caller may not read is absent, and gets no lease. */
+    private List<Location> locateReadable(Caller caller, BlockLookup request, RemoteLeases leases, List<PeerId> peers) {
+        Set<Cid> hidden = reads.unreadable(caller, request.blocks());
+        List<Cid> readable = request.blocks().stream()
+                .filter(block -> !hidden.contains(block))
+                .toList();
+        Iterator<Location> located =
+                leases.locate(peers, readable, lookup(request)).iterator();
+        return request.blocks().stream()
+                .takeWhile(block -> hidden.contains(block) || located.hasNext())
+                .map(block -> hidden.contains(block) ? new Location(Set.of(), 0, null, 0) : located.next())
+                .toList();
     }
 
     private static RemoteLeases.Lookup lookup(BlockLookup request) {

@@ -20,6 +20,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.pinion.common.BoundedMap;
 import org.pinion.common.upload.UploadRecord;
 import org.pinion.ipld.dag.Block;
@@ -41,9 +42,9 @@ final class UploadedFiles {
     private final Session session;
     private final ReferencedBlocks references;
 
-    UploadedFiles(Session session, Part<IpfsBlocks> network) {
+    UploadedFiles(Session session, Part<IpfsBlocks> network, @Nullable RestrictedUploader uploader) {
         this.session = session;
-        references = new ReferencedBlocks(session, network);
+        references = new ReferencedBlocks(session, network, uploader);
     }
 
     /**

@@ -53,7 +53,7 @@ class MeteredSessionTest {
                 return true;
             }
         };
-        Session session = new MeteredSession(holders, everything, SizeLimit.NONE, AddParams.DEFAULT, passed::add);
+        Session session = new MeteredSession(holders, everything, SizeLimit.NONE, AddParams.DEFAULT, passed::add, null);
         byte[] data = {1};
         Block block = new Block(Cid.v1(Cid.RAW, Multihash.sha256(data)), data);
 

@@ -18,7 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.pinion.buckets.api.PublicGrant;
 import org.pinion.common.Cursors;
+import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.toolkit.claim.BackupRules;
@@ -115,6 +119,37 @@ final class ObjectKind implements ClaimKind {
         return isPrefix
                 ? Cursors.flatMap(new KeyListing(local).pages(space, key), page -> Cursor.of(page.items()))
                 : Cursor.of(local.current(KeyCodec.slot(space, key)).stream().toList());
+    }
+
+    @Override
+    public Optional<Cursor<Claim>> live(Cid cid, Caller caller) {
+        Cursor<ClaimRow> firstOfBuckets = Cursor.of(local.claims().owners(cid))
+                .filter(row -> !row.group().isEmpty()
+                        && !readableKeys(row.group(), caller, true).isEmpty());
+        return Optional.of(
+                Cursors.flatMap(firstOfBuckets, local.claims()::groupOf).map(this::present));
+    }
+
+    @Override
+    public boolean opens(Claim claim, Caller caller) {
+        return local.claims()
+                .find(claim.key())
+                .filter(ObjectRows::isObject)
+                .flatMap(ObjectRows::findVersion)
+                .filter(version -> readableKeys(version.bucket(), caller, claim.isLive())
+                        .covers(version.object().key()))
+                .isPresent();
+    }
+
+    private KeyScope readableKeys(String bucketKey, Caller caller, boolean withPublic) {
+        return KeyScope.of(local.buckets().get(bucketKey).stream().flatMap(row -> {
+            KeyScope own = BucketCatalog.mayUse(caller, row.bucket())
+                    ? KeyScope.of(caller, row.bucket().name())
+                    : KeyScope.of(Stream.empty());
+            List<PublicGrant> grants =
+                    withPublic && !own.isAll() ? module.access().grants(local, row) : List.of();
+            return Stream.concat(own.prefixes().stream(), PublicAccess.readable(grants).prefixes().stream());
+        }));
     }
 
     @Override

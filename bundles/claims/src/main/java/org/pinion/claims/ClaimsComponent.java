@@ -27,6 +27,7 @@ import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.Claims;
 import org.pinion.toolkit.internal.ClaimHistory;
 import org.pinion.toolkit.internal.EndedOwners;
+import org.pinion.toolkit.internal.ReadRights;
 import org.pinion.toolkit.internal.TrashReach;
 import org.pinion.toolkit.internal.UserTrash;
 
@@ -58,6 +59,7 @@ public final class ClaimsComponent {
         parts.provide(EndedOwners.class, ledger);
         parts.provide(UsageSource.class, ledger);
         parts.provide(UserTrash.class, ledger.trash());
+        parts.provide(ReadRights.class, new ReadCheck(ledger, parts, executors));
     }
 
     private void kindsChanged() {

@@ -20,8 +20,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
@@ -153,6 +155,15 @@ final class KindLedger implements OwnerSource {
 
     ClaimRecords records() {
         return records;
+    }
+
+    /** The live claims with a CID among which are those that let a caller read it. */
+    Cursor<Claim> live(Cid cid, Caller caller) {
+        return kind.live(cid, caller)
+                .orElseGet(() -> Cursors.present(
+                                Cursor.of(records.owners(cid)),
+                                owner -> records.find(cid, owner.id().id()))
+                        .filter(Claim::isLive));
     }
 
     /** Empty if its claims follow from a history. */

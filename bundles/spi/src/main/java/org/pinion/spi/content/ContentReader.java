@@ -21,11 +21,11 @@ import org.pinion.spi.http.Exchange;
 
 /**
  * Reads files as a caller, from whichever peers have their blocks, with prefetch and under the memory budget. A file is given by a
- * {@linkplain org.pinion.spi.names.ContentResolver reference}: a caller can use the names that they may see, and any CID. The search for
+ * {@linkplain org.pinion.spi.names.ContentResolver reference}: a caller can use the names that they may see, and the CIDs that they may read. The search for
  * each block takes up to 30 seconds. Thread-safe.
  *
  * <p>Failures are {@link org.pinion.spi.ClusterException}s, with the HTTP status 400 for content that is no file, 401 for an anonymous
- * caller, 404 for an unknown name or path, 410 for content on the denylist, and 503 if no memory becomes free.
+ * caller, 404 for an unknown name, path or CID, 410 for content on the denylist, and 503 if no memory becomes free.
  */
 @PluginApi
 @ProviderType

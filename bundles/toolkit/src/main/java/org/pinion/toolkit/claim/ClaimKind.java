@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerSource;
 
@@ -41,6 +42,16 @@ public interface ClaimKind {
     /** As {@link Claims#live}, for a kind whose places or indexes lead to a label. Empty if the ledger has to read all its rows. */
     default Optional<Cursor<Claim>> live(ClaimSelector selector) {
         return Optional.empty();
+    }
+
+    /** The live claims with a CID that {@link #opens} may accept. Empty if the ledger has to read all that the pin lists. */
+    default Optional<Cursor<Claim>> live(Cid cid, Caller caller) {
+        return Optional.empty();
+    }
+
+    /** Whether a live or an ended claim lets a caller below the role manage read its content in a cluster that is not public. */
+    default boolean opens(Claim claim, Caller caller) {
+        return !claim.user().isEmpty() && claim.user().equals(caller.user());
     }
 
     /** Constant. Present if the claims are in no {@link ClaimTable}, because they follow from a history of the feature's own. */

@@ -134,6 +134,15 @@ public class ClaimReader {
         return all.filter(row -> !hasEnded(row.claim().key()));
     }
 
+    /** The live claims with the CID and the group of one. Only for the order {@link ClaimTable.Order#PLACE}. */
+    public Cursor<ClaimRow> groupOf(ClaimRow row) {
+        String key = row.claim().key();
+        return Cursors.present(
+                        placeRows().entries(prefix + key.substring(0, key.lastIndexOf('-') + 1), ""),
+                        place -> at(place.getValue()))
+                .filter(other -> !hasEnded(other.claim().key()));
+    }
+
     /** The live claims that a pin lists: the oldest first, or else the first of each group. */
     public List<ClaimRow> owners(Cid cid) {
         List<ClaimRow> owners = new ArrayList<>();

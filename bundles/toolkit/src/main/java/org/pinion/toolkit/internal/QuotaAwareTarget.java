@@ -13,10 +13,16 @@
  */
 package org.pinion.toolkit.internal;
 
+import org.jspecify.annotations.Nullable;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.adder.AddTarget;
 
 /** A target of an add that needs to see every block only while a quota applies. For the add's thread. */
 public interface QuotaAwareTarget extends AddTarget {
     /** If false, the add may leave out the subtrees that its holders have, and the holders measure its size. */
     boolean hasQuota();
+
+    /** Whose content it is, so that it links only to what they may read. Null if the add needs no such check. */
+    @Nullable
+    Caller uploader();
 }

@@ -34,6 +34,7 @@ import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.claim.Claim;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.ShareLinks;
 
 /** Finds the content that a caller wants to share, and refuses that of others below the role manage. Any thread; blocks. */
@@ -46,6 +47,7 @@ final class SharedContent {
     private final Part<PinRequests> requests;
     private final Part<ObjectNames> objects;
     private final LinkOrigins origins;
+    private final ReadGuard reads;
 
     /**
      * What a link would grant.
@@ -56,6 +58,7 @@ final class SharedContent {
 
     SharedContent(LinkOrigins origins, Parts parts) {
         this.origins = origins;
+        reads = new ReadGuard(parts);
         objects = parts.of(ObjectNames.class);
         resolver = parts.of(ContentResolver.class);
         pinset = parts.of(Pinset.class);
@@ -108,6 +111,7 @@ final class SharedContent {
 
     private Found grant(ContentResolver.Resolved found, Caller caller) {
         IpfsPath source = found.path();
+        reads.require(caller, source.root());
         Cid cid = resolver.get().cid(source.toString(), caller);
         List<String> names = source.names();
         String user = caller.kind() == Caller.Kind.USER ? caller.user() : "";

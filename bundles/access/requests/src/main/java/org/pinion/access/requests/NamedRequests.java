@@ -23,9 +23,11 @@ import org.pinion.toolkit.internal.UserPins;
 
 /** Implements {@link UserPins}. */
 record NamedRequests(RequestServices services, RequestChanges changes) implements UserPins {
+    /** A blind request never becomes a version, which would let its user read it. */
     private static boolean isNamed(Request request, String name) {
         return request.kind() == Request.Kind.PIN
                 && request.holdsPin()
+                && !request.isBlind()
                 && request.pin().options().name().equals(name);
     }
 

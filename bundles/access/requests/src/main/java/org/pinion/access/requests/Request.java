@@ -42,8 +42,10 @@ import org.pinion.spi.state.internal.PinCodec;
  * @param pin the CID and the user's options, with the defaults filled in
  * @param size the bytes of one copy, {@link #UNKNOWN} or {@link #UNCHECKED}
  * @param refusal why it was refused after it had been accepted; empty if it was not
+ * @param isBlind whether its user has named content that they could not read, so that it does not let them read it
  */
-record Request(String user, long version, long created, Kind kind, Pin pin, long size, String refusal) {
+record Request(
+        String user, long version, long created, Kind kind, Pin pin, long size, String refusal, boolean isBlind) {
     /** No complete copy is known. */
     static final long UNKNOWN = -1;
 
@@ -54,6 +56,13 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
     private static final int MAX_BYTES = 60_000;
 
     private static final int FORMAT = 1;
+
+    /** Added to the kind of an encoded request. */
+    private static final int BLIND = 0x80;
+
+    Request(String user, long version, long created, Kind kind, Pin pin, long size, String refusal) {
+        this(user, version, created, kind, pin, size, refusal, false);
+    }
 
     /** How a request was made. The order is stored. */
     enum Kind {
@@ -85,7 +94,11 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
 
     /** The key of its record, which sorts by the bytes of the CID. */
     String key() {
-        return prefix(cid()) + user + "/" + HexFormat.of().toHexDigits(version);
+        return keyOf(cid(), user, version);
+    }
+
+    static String keyOf(Cid cid, String user, long version) {
+        return prefix(cid) + user + "/" + HexFormat.of().toHexDigits(version);
     }
 
     /**
@@ -125,20 +138,20 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
     }
 
     Request withSize(long bytes) {
-        return new Request(user, version, created, kind, pin, bytes, refusal);
+        return new Request(user, version, created, kind, pin, bytes, refusal, isBlind);
     }
 
     Request withVersion(long other) {
-        return new Request(user, other, created, kind, pin, size, refusal);
+        return new Request(user, other, created, kind, pin, size, refusal, isBlind);
     }
 
     Request withOptions(PinOptions options) {
-        return new Request(user, version, created, kind, Pin.of(cid(), options), size, refusal);
+        return new Request(user, version, created, kind, Pin.of(cid(), options), size, refusal, isBlind);
     }
 
     /** The next version for another user, with a size that no quota checks any more. */
     Request givenTo(String other, long next) {
-        return new Request(other, next, created, kind, pin, Math.max(UNKNOWN, size), refusal);
+        return new Request(other, next, created, kind, pin, Math.max(UNKNOWN, size), refusal, isBlind);
     }
 
     Request withoutExpiry() {
@@ -153,13 +166,13 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
     }
 
     Request refused(String reason) {
-        return new Request(user, version, created, kind, pin, UNKNOWN, reason);
+        return new Request(user, version, created, kind, pin, UNKNOWN, reason, isBlind);
     }
 
     Request replacedBy(Cid successor, Instant until) {
         PinOptions options =
                 pin.options().toBuilder().pinUpdate(successor).expireAt(until).build();
-        return new Request(user, version, created, Kind.REPLACED, pin.withOptions(options), size, refusal);
+        return new Request(user, version, created, Kind.REPLACED, pin.withOptions(options), size, refusal, isBlind);
     }
 
     /** The pin as its user sees it, on the holders of the shared pin. */
@@ -177,7 +190,7 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(160);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(FORMAT);
-            out.writeByte(List.of(Kind.values()).indexOf(kind));
+            out.writeByte(List.of(Kind.values()).indexOf(kind) | (isBlind ? BLIND : 0));
             out.writeLong(version);
             out.writeLong(created);
             out.writeLong(size);
@@ -203,13 +216,15 @@ record Request(String user, long version, long created, Kind kind, Pin pin, long
             if (in.readByte() != FORMAT) {
                 return null;
             }
-            Kind kind = Kind.values()[in.readUnsignedByte()];
+            int kindAndFlag = in.readUnsignedByte();
+            Kind kind = Kind.values()[kindAndFlag & ~BLIND];
             long version = in.readLong();
             long created = in.readLong();
             long size = in.readLong();
             String user = in.readUTF();
             String refusal = in.readUTF();
-            return new Request(user, version, created, kind, codec.decode(in.readAllBytes()), size, refusal);
+            return new Request(
+                    user, version, created, kind, codec.decode(in.readAllBytes()), size, refusal, kindAndFlag >= BLIND);
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             return null;
         }

@@ -43,6 +43,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.PlacementRules;
 import org.pinion.spi.records.DerivedPin;
 import org.pinion.toolkit.claim.ClaimEnd;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.UploadTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +72,7 @@ final class RequestChanges {
     private final Quotas quotas;
     private final OwnWrites ownWrites;
     private final Workers workers;
+    private final ReadGuard reads;
     private final Executors executors;
     private final InstantSource clock;
     private final Part<ClusterConfig> config;
@@ -104,6 +106,7 @@ final class RequestChanges {
         quotas = services.quotas();
         ownWrites = services.ownWrites();
         workers = services.workers();
+        reads = services.reads();
         executors = services.executors();
         clock = executors.clock();
         config = services.parts().of(ClusterConfig.class);
@@ -119,13 +122,23 @@ final class RequestChanges {
         return permit.call(workers, BUSY, change::get);
     }
 
-    /** Makes or changes the one request that a user has for a CID outside the pinning service. */
+    /** As {@link #pin(Caller, Wish)}, for content that the user only names, and therefore may not be allowed to read. */
+    PinMerger.Result pinByCid(Caller caller, Pin pin, @Nullable PinMerge merge) {
+        checkAllowed(caller, pin.options());
+        return pin(caller, new Wish(pin, merge), quotas::of, !reads.checkPin(caller, pin.cid()));
+    }
+
+    /** Makes or changes the one request that a user has for a CID outside the pinning service. The user has had the content. */
     PinMerger.Result pin(Caller caller, Wish wish) {
         return pin(caller, wish, quotas::of);
     }
 
     /** As {@link #pin(Caller, Wish)}, under the quota that a function gives for the user. */
     PinMerger.Result pin(Caller caller, Wish wish, Function<String, Quota> quotaOf) {
+        return pin(caller, wish, quotaOf, false);
+    }
+
+    private PinMerger.Result pin(Caller caller, Wish wish, Function<String, Quota> quotaOf, boolean isBlind) {
         checkAllowed(caller, wish.pin().options());
         Cid cid = wish.pin().cid();
         quotas.requireRoomInTrash(caller.user(), quotaOf.apply(caller.user()), cid);
@@ -144,7 +157,8 @@ final class RequestChanges {
                     Request.Kind.PIN,
                     Pin.of(cid, options),
                     wish.bytes(),
-                    "");
+                    "",
+                    isBlind);
             Quota quota = quotaOf.apply(caller.user());
             Request admitted = admit(request, quota, old);
             Pin written = admitted.ownForm(write(admitted, quota, wish, old, old));
@@ -158,6 +172,7 @@ final class RequestChanges {
     Request create(Caller caller, Pin pin, @Nullable Request replaced) {
         checkAllowed(caller, pin.options());
         Cid cid = pin.cid();
+        boolean isBlind = !reads.checkPin(caller, cid);
         quotas.requireRoomInTrash(caller.user(), quotas.of(caller.user()), cid);
         List<Request> old = replaced == null ? List.of() : List.of(replaced);
         List<Request> sameCid =
@@ -179,7 +194,8 @@ final class RequestChanges {
                             Request.Kind.SERVICE,
                             Pin.of(cid, options(caller, wish, null)),
                             Request.UNKNOWN,
-                            ""),
+                            "",
+                            isBlind),
                     quota,
                     old);
             write(admitted, quota, wish, old, sameCid);

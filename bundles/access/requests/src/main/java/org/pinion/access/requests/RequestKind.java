@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinTerms;
@@ -95,6 +96,24 @@ final class RequestKind implements ClaimKind {
                         && !services.records().hasEnded(request.cid(), request.version()))
                 .map(request -> present(RequestRecords.toRow(request)))
                 .filter(selector::matches));
+    }
+
+    @Override
+    public Optional<Cursor<Claim>> live(Cid cid, Caller caller) {
+        ClaimTable table = services.records().table();
+        return Optional.of(table.rows(Request.prefix(cid) + caller.user() + "/", "")
+                .filter(row -> !table.hasEnded(row.claim().key()))
+                .map(this::present));
+    }
+
+    @Override
+    public boolean opens(Claim claim, Caller caller) {
+        RequestRecords records = services.records();
+        return claim.user().equals(caller.user())
+                && records.get(Request.keyOf(claim.cid(), claim.user(), Request.versionOf(claim.key())))
+                        .or(() -> records.table().end(claim.key()).flatMap(RequestRecords::restorable))
+                        .filter(request -> !request.isBlind())
+                        .isPresent();
     }
 
     @Override

@@ -65,6 +65,7 @@ final class RequestRecords {
     private static final int MAX_LEFTOVERS = 128;
     private static final String KIND = "kind";
     private static final String REFUSAL = "refusal";
+    private static final String BLIND = "blind";
 
     private final ClaimTable table;
     private final Commits commits;
@@ -87,6 +88,9 @@ final class RequestRecords {
     static ClaimRow toRow(Request request) {
         Map<String, Object> details = new HashMap<>(Map.of(KIND, request.kind().name()));
         RowFields.putText(details, REFUSAL, request.refusal());
+        if (request.isBlind()) {
+            details.put(BLIND, true);
+        }
         Claim.Type type = request.isVisible() ? Claim.Type.CONTENT : Claim.Type.INTERNAL;
         Claim claim = new Claim(
                 new PinOwner(request.ownerId(), request.user(), request.pin().options(), ""),
@@ -114,7 +118,8 @@ final class RequestRecords {
                         Request.Kind.valueOf(kind),
                         Pin.of(claim.cid(), claim.owner().terms()),
                         claim.bytes(),
-                        RowFields.textOrEmpty(row.details(), REFUSAL)));
+                        RowFields.textOrEmpty(row.details(), REFUSAL),
+                        row.details().containsKey(BLIND)));
     }
 
     static String claimKey(Cid cid, long version) {

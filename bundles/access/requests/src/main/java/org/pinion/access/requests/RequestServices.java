@@ -20,6 +20,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.exec.Workers;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobBuilder;
 import org.pinion.toolkit.job.JobScope;
@@ -36,7 +37,8 @@ record RequestServices(
         SharedPins pins,
         Quotas quotas,
         OwnWrites ownWrites,
-        OwnVersions versions) {
+        OwnVersions versions,
+        ReadGuard reads) {
     /** The jobs run at most this often, so that they cost a stream of pins little. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -64,7 +66,8 @@ record RequestServices(
                 pins,
                 new Quotas(parts, rows, indexer, pins, versions),
                 new OwnWrites(),
-                versions);
+                versions,
+                new ReadGuard(parts));
     }
 
     /** Begins the definition of a job that reads the index and may change requests and pins. */

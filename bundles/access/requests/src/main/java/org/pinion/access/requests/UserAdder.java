@@ -95,10 +95,12 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
             RequestChanges.checkAllowed(caller, params.pin());
             Upload meter = new Upload(null, result -> {});
             meter.mayPrecedeBarrier = true;
+            // Plain files link to nothing, and these uploads are neither resumed nor claimed by their CID.
+            boolean mayLink = !List.of("", "unixfs").contains(params.format());
             try {
                 return sources.adder()
                         .get()
-                        .addingTo(new MeteredTarget(meter, target))
+                        .addingTo(new MeteredTarget(meter, target, mayLink ? caller : null))
                         .add(source, params, output);
             } finally {
                 meter.stopCounting();
@@ -106,7 +108,13 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
         };
     }
 
-    private record MeteredTarget(Upload meter, AddTarget target) implements AddTarget {
+    private record MeteredTarget(
+            Upload meter, AddTarget target, @Nullable Caller uploader) implements QuotaAwareTarget {
+        @Override
+        public boolean hasQuota() {
+            return true;
+        }
+
         @Override
         public void receive(int bytes) {
             meter.receive(bytes);
@@ -159,6 +167,11 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
         Upload(@Nullable PinMerge merge, Consumer<PinMerger.Result> pinned) {
             this.merge = merge;
             this.pinned = pinned;
+        }
+
+        @Override
+        public Caller uploader() {
+            return caller;
         }
 
         @Override

@@ -23,8 +23,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pinion.ipld.dag.path.InvalidPathException;
+import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
+import org.pinion.spi.ClusterException;
+import org.pinion.spi.ErrorCode;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.access.Caller;
@@ -136,7 +140,7 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer, InlineCapable 
         Pin requested =
                 given.withOptions(given.options().toBuilder().metadata(metadata).build());
         Supplier<CompletionStage<Result>> editRequest =
-                () -> changes.start(permit, () -> changes.pin(caller, new RequestChanges.Wish(requested, merge)));
+                () -> changes.start(permit, () -> changes.pinByCid(caller, requested, merge));
         Supplier<CompletionStage<Result>> editOperators =
                 () -> changes.start(permit, () -> sharedMerger().merge(hasOperator ? pin : complete, merge))
                         .thenCompose(result -> result);
@@ -160,8 +164,7 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer, InlineCapable 
     private CompletionStage<Result> change(Pin pin, @Nullable PinMerge merge) {
         return changes.<CompletionStage<Result>>start(permit, () -> {
                     if (!actsAsOperator(pin)) {
-                        return CompletableFuture.completedFuture(
-                                changes.pin(caller, new RequestChanges.Wish(updated(pin), merge)));
+                        return CompletableFuture.completedFuture(changes.pinByCid(caller, updated(pin), merge));
                     }
                     if (merge != null) {
                         return sharedMerger().merge(pin, merge);
@@ -231,7 +234,22 @@ final class UserPinset implements Pinset, PinMerger, PinReplacer, InlineCapable 
     }
 
     private <T> CompletionStage<T> resolved(String path, Function<Cid, CompletionStage<T>> next) {
-        return sources.paths().call(paths -> paths.resolve(path)).thenCompose(next);
+        return changes.start(permit, () -> followIfRestricted(path))
+                .thenCompose(found -> found.<CompletionStage<Cid>>map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> sources.paths().call(paths -> paths.resolve(path))))
+                .thenCompose(next);
+    }
+
+    private Optional<Cid> followIfRestricted(String text) {
+        if (!services.reads().restricts(caller)) {
+            return Optional.empty();
+        }
+        try {
+            IpfsPath path = IpfsPath.parseNormalized(text);
+            return path.bareCid().or(() -> services.reads().follow(caller, path));
+        } catch (InvalidPathException e) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, String.valueOf(e.getMessage()), e);
+        }
     }
 
     @Override

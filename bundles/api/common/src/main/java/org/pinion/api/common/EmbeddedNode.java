@@ -33,6 +33,7 @@ import org.pinion.spi.names.NameResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.guard.ReadGuard;
 
 /**
  * The services of the embedded IPFS node, which can be restarted or replaced while an API runs. Each accessor waits a
@@ -48,6 +49,7 @@ public final class EmbeddedNode implements AutoCloseable {
     private final Part<NodePins> pins;
     private final Part<LocalPins> localPins;
     private final Denylist denylist;
+    private final ReadGuard reads;
     private final Part<NameResolver> names;
     private final Part<IpnsRouting> ipns;
 
@@ -62,6 +64,7 @@ public final class EmbeddedNode implements AutoCloseable {
         pins = parts.of(NodePins.class);
         localPins = parts.of(LocalPins.class);
         denylist = new Guards(parts).denylist();
+        reads = new ReadGuard(parts);
         names = parts.of(NameResolver.class);
         ipns = parts.of(IpnsRouting.class);
     }
@@ -120,6 +123,11 @@ public final class EmbeddedNode implements AutoCloseable {
     /** The content that must not be served, as {@link Guards#denylist} gives it. */
     public Denylist denylist() {
         return denylist;
+    }
+
+    /** Decides what a caller may read. */
+    public ReadGuard reads() {
+        return reads;
     }
 
     /** The message names the node's section, because the operator may not have configured it. */

@@ -111,6 +111,7 @@ final class ContentRead implements AutoCloseable {
         Resolved given = new ReferenceResolver(downloads).resolve(terms.reference(), terms.caller());
         IpfsPath path =
                 services.allowedPath(given.path(), () -> watch.apply(RequestDeadline.unlimited(services.executors())));
+        services.reads().require(terms.caller(), path.root());
         ContentTarget target = new ContentTarget(
                 path.root(), path.names(), given.isObject() ? lastSegment(given.name()) : given.name());
         RequestDeadline deadline = watch.apply(RequestDeadline.perBlock(timeout, services.executors()));

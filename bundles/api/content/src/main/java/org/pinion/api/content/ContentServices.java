@@ -36,6 +36,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.toolkit.guard.Guards;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.Members;
 import org.pinion.toolkit.query.Queries;
 
@@ -52,6 +53,7 @@ record ContentServices(
         Part<IpfsSwarm> swarm,
         Part<NodeRetrieval> retrieval,
         Denylist denylist,
+        ReadGuard reads,
         Queries queries,
         Part<PeerNames> names,
         Part<Peers> peers,
@@ -69,6 +71,7 @@ record ContentServices(
                 parts.of(IpfsSwarm.class),
                 parts.of(NodeRetrieval.class),
                 new Guards(parts).denylist(),
+                new ReadGuard(parts),
                 new Queries(parts),
                 parts.of(PeerNames.class),
                 parts.of(Peers.class),

@@ -150,6 +150,9 @@ final class ReferenceResolver implements ContentResolver {
                         new ClusterBlocks(downloads, timeout, BlockLocation.Node.NETWORK),
                         RequestDeadline.perBlock(timeout, services.executors()))) {
             IpfsPath path = services.allowedPath(given, () -> RequestDeadline.unlimited(services.executors()));
+            if (!path.names().isEmpty()) {
+                services.reads().require(caller, path.root());
+            }
             return new PathResolver(blocks::getWithoutChildren).resolveLink(path);
         } catch (IOException | RuntimeException failure) {
             throw ContentRead.translate(failure);

@@ -218,7 +218,8 @@ class ReferencesTest {
         ContentResolver resolver =
                 cluster.services().part(ContentResolver.class).get();
         for (int i = 0; i < 200; i++) {
-            assertThat(resolver.cid(live + "/index.html", Caller.ANONYMOUS)).isEqualTo(page);
+            assertThat(resolver.cid(live + "/index.html", Caller.operator("", "")))
+                    .isEqualTo(page);
         }
     }
 }

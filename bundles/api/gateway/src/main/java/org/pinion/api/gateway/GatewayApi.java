@@ -183,7 +183,7 @@ public final class GatewayApi implements HttpApi {
                 .findFirst();
     }
 
-    /** Every user may read all content by its CID. A share link is its own credential, which the handler checks. */
+    /** The handler checks what a user may read, and the secret of a share link, which is its own credential. */
     @Override
     public Requirement requirement(@Nullable Route route, Exchange.Request request) {
         return LinkPath.matches(request) || (opensPublished() && handler.isPublished(request, serving))

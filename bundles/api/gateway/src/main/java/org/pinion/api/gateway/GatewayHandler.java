@@ -36,6 +36,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.names.ClusterNames;
 import org.pinion.spi.names.ObjectNames;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.ShareLinks;
 
 /** Takes a request from its host to its content: redirects, names, the denylist and the scope. Thread-safe; blocks. */
@@ -135,6 +136,10 @@ final class GatewayHandler {
         SiteRoot root = names.resolve(path.parsed());
         root.check(services.node().denylist(), path.names());
         Cid cid = root.path().root();
+        ReadGuard reads = services.node().reads();
+        if (reads.restricts(exchange.caller()) && !isPublished(request, settings)) {
+            reads.require(exchange.caller(), cid);
+        }
         Pin pin = settings.scope() == Scope.CLUSTER && !cid.multihash().equals(PROBE)
                 ? requirePin(cid, isOnlyIfCached(request))
                 : null;

@@ -44,6 +44,7 @@ import org.pinion.spi.http.HttpSettings;
 import org.pinion.spi.http.HttpSettingsReader;
 import org.pinion.spi.http.Route;
 import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.guard.ReadGuard;
 
 /**
  * Kubo's RPC API with the cluster in it: commands for pins and for adding act on the cluster, everything else goes to
@@ -77,6 +78,7 @@ public final class IpfsProxy implements HttpApi {
     private final RepoCalls repo;
     private final ClusterAddCommand adding;
     private final PutCalls putting;
+    private final ReadGuard reads;
 
     /** Checks the section; the IPFS node is not asked before the first request. */
     @Activate
@@ -103,6 +105,7 @@ public final class IpfsProxy implements HttpApi {
                 imports::parameters,
                 (exchange, path) -> new FilesTarget(node, exchange, path));
         this.putting = new PutCalls(parts, node);
+        this.reads = new ReadGuard(parts);
     }
 
     /** Ends what is under way to the IPFS node, or waits for a component. */
@@ -221,8 +224,16 @@ public final class IpfsProxy implements HttpApi {
     }
 
     private CompletionStage<Void> pass(Exchange exchange) {
-        return Passing.pass(exchange, node)
-                .handle((done, failure) ->
+        CompletableFuture<Void> passed;
+        try {
+            passed = CheckedRead.isNeeded(exchange, reads)
+                    ? CheckedRead.pass(exchange, reads, node)
+                    : Passing.pass(exchange, node, exchange.request().rawTarget());
+        } catch (IOException | ClusterException refused) {
+            exchange.header("Content-Type", "application/json");
+            return commandError(exchange, ClusterException.of(refused));
+        }
+        return passed.handle((done, failure) ->
                         failure == null || exchange.isCommitted() ? ended(failure) : gatewayError(exchange, failure))
                 .thenCompose(stage -> stage);
     }

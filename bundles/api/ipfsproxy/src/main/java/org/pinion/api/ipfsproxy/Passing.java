@@ -73,10 +73,10 @@ final class Passing implements Response.Listener {
     }
 
     /** Sends the client's request on; completes when the answer is written. */
-    static CompletableFuture<Void> pass(Exchange exchange, Node node) {
+    static CompletableFuture<Void> pass(Exchange exchange, Node node, String target) {
         Exchange.Request from = exchange.request();
         Optional<RequestBody> body = RequestBody.of(exchange);
-        Node.Transfer transfer = node.transfer(from.method(), from.rawTarget());
+        Node.Transfer transfer = node.transfer(from.method(), target);
         Passing passing = new Passing(exchange, transfer, body);
         passing.done.whenComplete((nothing, failure) -> transfer.end());
         try {

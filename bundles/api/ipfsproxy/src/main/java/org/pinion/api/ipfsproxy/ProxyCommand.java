@@ -33,11 +33,11 @@ record ProxyCommand(Kind kind, @Nullable String segment) {
     private static final Set<String> METHODS = Set.of("POST", "GET", "PUT");
 
     /**
-     * Forwarded commands that only read content, which is public by its CID, or the node's identity. They are matched against the
+     * Forwarded commands that only read the content that {@link CheckedRead} allows, or the node's identity. They are matched against the
      * target as it was sent, because the node decodes and cleans paths by its own rules. Only commands without subcommands may have
      * an argument in the path.
      */
-    private static final Pattern PUBLIC_READS = Pattern.compile(PREFIX
+    private static final Pattern READS = Pattern.compile(PREFIX
             + "((cat|get|ls)(/[A-Za-z0-9]+)?|version|id|refs|resolve|block/(get|stat)|dag/(get|export|resolve|stat))");
 
     /** The node's other paths, such as those of its profiler, respond to every method. */
@@ -107,7 +107,7 @@ record ProxyCommand(Kind kind, @Nullable String segment) {
             // Browsers send no credentials with a preflight.
             return Requirement.NONE;
         }
-        return request.method().equals("POST") && PUBLIC_READS.matcher(path).matches()
+        return request.method().equals("POST") && READS.matcher(path).matches()
                 ? Requirement.scoped(Permission.READ)
                 : Requirement.ADMIN;
     }

@@ -21,8 +21,8 @@ import org.pinion.spi.http.Exchange;
 
 /** What each command requires of its caller. A command that is not listed here is for administrators. */
 final class CommandRequirements {
-    /** These read content and names, which are public, or the node's identity. */
-    private static final Set<String> PUBLIC_READS = Set.of(
+    /** These read names, the node's identity, or content that {@link KuboCall#path} checks. */
+    private static final Set<String> READS = Set.of(
             "version",
             "id",
             "commands",
@@ -55,7 +55,7 @@ final class CommandRequirements {
 
     /** The commands that callers below administrators may use to write are those of {@link UserCommands}. */
     static Requirement of(String command, Exchange.Request request) {
-        if (PUBLIC_READS.contains(command)) {
+        if (READS.contains(command)) {
             return Requirement.scoped(Permission.READ);
         }
         if (STATISTICS.contains(command)) {

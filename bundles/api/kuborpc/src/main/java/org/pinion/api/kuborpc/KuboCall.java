@@ -157,7 +157,7 @@ final class KuboCall {
         return new BlockFetcher(node, deadline, flag("offline", false));
     }
 
-    /** Parses a path, resolves the name at its start if it has one, and refuses what a denylist blocks. */
+    /** Parses a path, resolves the name at its start if it has one, and refuses what a denylist blocks or the caller may not read. */
     IpfsPath path(String text) {
         return paths(List.of(text)).get(0);
     }
@@ -174,8 +174,14 @@ final class KuboCall {
 
     private List<IpfsPath> paths(List<String> texts, Denylist denylist) {
         return texts.stream().map(PathArgument::parse).toList().stream()
-                .map(path -> resolveName(path, ResolveOptions.DEFAULT, denylist))
+                .map(path -> readable(resolveName(path, ResolveOptions.DEFAULT, denylist)))
                 .toList();
+    }
+
+    /** Refuses a path without a name unless the caller may read its root. */
+    IpfsPath readable(IpfsPath path) {
+        node.reads().require(exchange.caller(), path.root());
+        return path;
     }
 
     /** Resolves a name within this call's deadline. A failed lookup has status 500, as in Kubo. */

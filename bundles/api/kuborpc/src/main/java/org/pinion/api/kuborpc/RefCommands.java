@@ -59,7 +59,7 @@ final class RefCommands {
                 Reply.single(call, PlainJson.object("Path", path.toString()));
                 return;
             }
-            ResolvedPath end = PathArgument.follow(path, blocks);
+            ResolvedPath end = PathArgument.follow(path.names().isEmpty() ? path : call.readable(path), blocks);
             String rest = end.remainder().isEmpty() ? "" : "/" + String.join("/", end.remainder());
             Reply.single(
                     call,

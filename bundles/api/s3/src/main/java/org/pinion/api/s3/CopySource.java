@@ -91,8 +91,10 @@ record CopySource(String bucket, StoredObject object) {
     <T> T read(S3Call call, ByteRange range, @Nullable Checksum checksum, Runnable heartbeat, Reader<T> reader)
             throws IOException {
         String reference = ReadOperations.reference(object.content());
-        try (FileContent file =
-                call.services.reader().get().open(call.exchange.caller(), reference, range.first(), range.length())) {
+        try (FileContent file = call.services
+                .reader()
+                .get()
+                .open(ReadOperations.reader(call), reference, range.first(), range.length())) {
             InputStream content = new FilterInputStream(file.stream()) {
                 @Override
                 public int read(byte[] target, int offset, int length) throws IOException {

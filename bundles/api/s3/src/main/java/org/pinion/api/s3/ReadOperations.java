@@ -39,8 +39,10 @@ final class ReadOperations {
 
     private static final String PART_NUMBER = "partNumber";
 
-    /** The content reader refuses anonymous callers, and a grant has been checked by then. */
-    private static final Caller PUBLIC_READER = Caller.user("", Role.READ, "public grant");
+    /** Who reads an object's content by its CID. The bucket has allowed that by then, so the content reader need not decide again. */
+    static Caller reader(S3Call call) {
+        return Caller.user(call.exchange.caller().user(), Role.MANAGE, "object");
+    }
 
     private ReadOperations() {}
 
@@ -87,7 +89,7 @@ final class ReadOperations {
         Exchange exchange = new ForwardingExchange(call.exchange, request.http().variables(), asked) {
             @Override
             public Caller caller() {
-                return call.isAnonymous() ? PUBLIC_READER : super.caller();
+                return reader(call);
             }
         };
         return call.services

@@ -30,7 +30,7 @@ public final class Hashes {
     private static final int MAX_BLAKE3_BYTES = 128;
 
     /** An identity "hash" travels inside every link, and the reference refuses longer ones. */
-    private static final int MAX_IDENTITY_BYTES = 128;
+    public static final int MAX_IDENTITY_BYTES = 128;
     /** What Kubo's nodes take beside BLAKE2 of 20 bytes and more. */
     private static final Set<Long> ACCEPTED = Set.of(
             Multihash.IDENTITY,

@@ -54,6 +54,7 @@ import org.pinion.spi.endpoint.internal.HttpStatusException;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.internal.PinParameters;
 import org.pinion.spi.part.Part;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.LinkedContent;
 import org.pinion.toolkit.internal.SiteNames;
 import org.pinion.toolkit.internal.VersionedAdder;
@@ -79,6 +80,7 @@ final class VersionEndpoints implements EndpointProvider {
 
     private final Supplier<PinNamesModule> module;
     private final Part<SiteVersions> sites;
+
     private final SwitchLimiter switches = new SwitchLimiter(MAX_SWITCHES, "changes of names");
 
     VersionEndpoints(Supplier<PinNamesModule> module, Part<SiteVersions> sites) {
@@ -275,6 +277,7 @@ final class VersionEndpoints implements EndpointProvider {
         PinName name = PinName.of(caller, call.text("name"));
         Cid cid = cid(call);
         call.exchange().auditTarget(name.text() + " " + cid);
+        new ReadGuard(module.get().parts()).require(caller, cid);
         var options = new VersionedAdder.Options(
                 (int) call.integer("keep"), call.flag("allow-empty"), call.text("wait-timeout"), null);
         return start(call, name, options, run -> {

@@ -101,6 +101,11 @@ final class VersionUpload implements QuotaAwareTarget {
     }
 
     @Override
+    public Caller uploader() {
+        return caller;
+    }
+
+    @Override
     public boolean hasQuota() {
         return budget != null;
     }

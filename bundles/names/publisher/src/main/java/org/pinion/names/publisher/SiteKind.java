@@ -73,6 +73,15 @@ final class SiteKind extends VersionKind {
         return isFollow ? "" : SiteNames.owner(name);
     }
 
+    /** Anybody may read what a site keeps, and whoever may publish it can bring an earlier version back. */
+    @Override
+    public boolean opens(Claim claim, Caller caller) {
+        return !isFollow
+                && ((claim.isLive() && claim.type() == Claim.Type.CONTENT)
+                        || super.opens(claim, caller)
+                        || SiteNames.mayChange(claim.key(), caller));
+    }
+
     /** A pin with the site's own name would make that name ambiguous. */
     @Override
     protected String plainName(Claim version) {

@@ -29,13 +29,12 @@ import org.pinion.spi.Pin;
 import org.pinion.spi.PinMode;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.cluster.Pinset;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.http.internal.CommandArguments;
 import org.pinion.spi.http.internal.PinParameters;
-import org.pinion.spi.ipfsconnector.IpfsSwarm;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /** Kubo's {@code pin/add}, {@code pin/rm} and {@code pin/update} on the caller's pins in the cluster. Its methods block. */
@@ -47,12 +46,12 @@ public final class ClusterPinCommands {
     private static final int AUDITED_CIDS = 3;
 
     private final CallerPart<Pinset> pinset;
-    private final Part<IpfsSwarm> swarm;
+    private final CommandPaths resolver;
 
     /** Creates the commands. */
     public ClusterPinCommands(Parts parts) {
         pinset = new CallerPart<>(parts, Pinset.class);
-        swarm = parts.of(IpfsSwarm.class);
+        resolver = new CommandPaths(parts);
     }
 
     /**
@@ -63,7 +62,7 @@ public final class ClusterPinCommands {
     public CompletionStage<Void> add(Exchange exchange, @Nullable String segment) throws IOException {
         PinOptions options = options(exchange.request());
         CidText text = CidText.of(exchange.request());
-        List<Cid> cids = resolved(arguments(exchange, segment), PATH_ERROR);
+        List<Cid> cids = resolved(exchange.caller(), arguments(exchange, segment), PATH_ERROR);
         audit(exchange, cids);
         Pinset pins = pinset.get(exchange.caller());
         new PinChange(
@@ -105,7 +104,7 @@ public final class ClusterPinCommands {
     /** Unpins all arguments, or none if one is not pinned. */
     public CompletionStage<Void> remove(Exchange exchange, @Nullable String segment) throws IOException {
         CidText text = CidText.of(exchange.request());
-        List<Cid> cids = resolved(arguments(exchange, segment), PATH_ERROR);
+        List<Cid> cids = resolved(exchange.caller(), arguments(exchange, segment), PATH_ERROR);
         audit(exchange, cids);
         Pinset pins = pinset.get(exchange.caller());
         new PinChange(
@@ -127,9 +126,9 @@ public final class ClusterPinCommands {
         }
         CidText text = CidText.of(exchange.request());
         boolean unpin = !exchange.request().parameter("unpin").equals("false");
-        Cid from = resolved(paths.subList(0, 1), "error parsing \"from-path\" argument: ")
+        Cid from = resolved(exchange.caller(), paths.subList(0, 1), "error parsing \"from-path\" argument: ")
                 .get(0);
-        Cid to = resolved(paths.subList(1, 2), "error parsing \"to-path\" argument: ")
+        Cid to = resolved(exchange.caller(), paths.subList(1, 2), "error parsing \"to-path\" argument: ")
                 .get(0);
         audit(exchange, List.of(from, to));
         Pinset pins = pinset.get(exchange.caller());
@@ -156,7 +155,7 @@ public final class ClusterPinCommands {
     }
 
     /** What the paths lead to; all of them are read before the first one is followed. */
-    private List<Cid> resolved(List<String> texts, String prefix) {
+    private List<Cid> resolved(Caller caller, List<String> texts, String prefix) {
         List<IpfsPath> paths = new ArrayList<>();
         for (String text : texts) {
             try {
@@ -165,7 +164,7 @@ public final class ClusterPinCommands {
                 throw new ClusterException(ErrorCode.BAD_REQUEST, prefix + e.getMessage(), e);
             }
         }
-        return paths.stream().map(path -> CommandPaths.resolve(path, swarm)).toList();
+        return paths.stream().map(path -> resolver.resolve(path, caller)).toList();
     }
 
     private static CompletionStage<Void> pins(Exchange exchange, CidText text, List<Cid> cids) {

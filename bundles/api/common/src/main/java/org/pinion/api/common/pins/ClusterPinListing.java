@@ -31,8 +31,6 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.http.Exchange;
 import org.pinion.spi.http.internal.CidText;
 import org.pinion.spi.http.internal.PinParameters;
-import org.pinion.spi.ipfsconnector.IpfsSwarm;
-import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 
 /** {@code pin/ls}: the caller's pins in the cluster, in Kubo's format. */
@@ -40,12 +38,12 @@ public final class ClusterPinListing {
     private static final int CHUNK_CHARS = 32 << 10;
 
     private final CallerPart<Pinset> pinset;
-    private final Part<IpfsSwarm> swarm;
+    private final CommandPaths resolver;
 
     /** Creates the command. */
     public ClusterPinListing(Parts parts) {
         pinset = new CallerPart<>(parts, Pinset.class);
-        swarm = parts.of(IpfsSwarm.class);
+        resolver = new CommandPaths(parts);
     }
 
     /**
@@ -123,7 +121,7 @@ public final class ClusterPinListing {
         List<String> found = new ArrayList<>();
         for (String argument : arguments) {
             Pin pin = pinset.get(exchange.caller())
-                    .get(CommandPaths.resolve(path(argument), swarm))
+                    .get(resolver.resolve(path(argument), exchange.caller()))
                     .filter(query::wants)
                     .orElseThrow(() ->
                             new ClusterException(ErrorCode.NOT_FOUND, "Error: path '" + argument + "' is not pinned"));

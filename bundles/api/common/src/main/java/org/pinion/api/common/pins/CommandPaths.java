@@ -16,12 +16,21 @@ package org.pinion.api.common.pins;
 import org.pinion.ipld.dag.path.InvalidPathException;
 import org.pinion.ipld.dag.path.IpfsPath;
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.ipfsconnector.IpfsSwarm;
 import org.pinion.spi.part.Part;
+import org.pinion.spi.part.Parts;
+import org.pinion.toolkit.guard.ReadGuard;
 
 /** Parses and resolves the path arguments of the cluster's commands, with the reference's rules and errors. */
 final class CommandPaths {
-    private CommandPaths() {}
+    private final Part<IpfsSwarm> swarm;
+    private final ReadGuard reads;
+
+    CommandPaths(Parts parts) {
+        swarm = parts.of(IpfsSwarm.class);
+        reads = new ReadGuard(parts);
+    }
 
     /**
      * Parses a path, with or without its {@code /ipfs/}.
@@ -41,7 +50,9 @@ final class CommandPaths {
     }
 
     /** The CID that a path leads to. Blocks if the IPFS node has to resolve it. */
-    static Cid resolve(IpfsPath path, Part<IpfsSwarm> swarm) {
-        return path.bareCid().orElseGet(() -> KuboReplies.await(swarm.call(node -> node.resolve(path.toString()))));
+    Cid resolve(IpfsPath path, Caller caller) {
+        return path.bareCid()
+                .or(() -> reads.follow(caller, path))
+                .orElseGet(() -> KuboReplies.await(swarm.call(node -> node.resolve(path.toString()))));
     }
 }

@@ -97,7 +97,7 @@ public final class ContentAdds {
 
     /** Stores content without a pin, for an owner that the API commits afterwards. It has to fit into the caller's quota. */
     public Cid store(Upload upload) throws IOException {
-        return run(meteredAdder.get(upload.caller).addingTo(new WithoutPin(null)), upload);
+        return run(meteredAdder.get(upload.caller).addingTo(new WithoutPin(upload.caller, null)), upload);
     }
 
     /**
@@ -106,7 +106,7 @@ public final class ContentAdds {
      * @param quota gets the bytes so far before each block, and throws if they do not fit; null if there is no limit
      */
     public Cid store(Upload upload, @Nullable LongConsumer quota) throws IOException {
-        return run(unmeteredAdder.get().addingTo(new WithoutPin(quota)), upload);
+        return run(unmeteredAdder.get().addingTo(new WithoutPin(upload.caller, quota)), upload);
     }
 
     private static Cid run(Adder chosen, Upload upload) throws IOException {
@@ -133,11 +133,18 @@ public final class ContentAdds {
     }
 
     private static final class WithoutPin implements QuotaAwareTarget {
+        private final Caller caller;
         private final @Nullable LongConsumer quota;
         private long receivedBytes;
 
-        WithoutPin(@Nullable LongConsumer quota) {
+        WithoutPin(Caller caller, @Nullable LongConsumer quota) {
+            this.caller = caller;
             this.quota = quota;
+        }
+
+        @Override
+        public Caller uploader() {
+            return caller;
         }
 
         @Override

@@ -63,6 +63,7 @@ import org.pinion.spi.names.ContentResolver;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.stored.StorageStatus;
+import org.pinion.toolkit.guard.ReadGuard;
 import org.pinion.toolkit.internal.ApiUrls;
 import org.pinion.toolkit.internal.SiteDomains;
 import org.pinion.toolkit.internal.SiteLinks;
@@ -91,6 +92,7 @@ public final class NameEndpoints implements EndpointProvider {
     private final Part<SiteLinks> gateway;
     private final Part<SiteDomains> domains;
     private final Part<ApiUrls> urls;
+    private final ReadGuard reads;
     private final Executors executors;
     private final SwitchLimiter publishes = new SwitchLimiter(MAX_PUBLISHES, "publishes");
 
@@ -105,6 +107,7 @@ public final class NameEndpoints implements EndpointProvider {
         gateway = parts.of(SiteLinks.class);
         domains = parts.of(SiteDomains.class);
         urls = parts.of(ApiUrls.class);
+        reads = new ReadGuard(parts);
     }
 
     @Override
@@ -289,6 +292,7 @@ A name such as blog@alice belongs to that user, who can leave out the ending. Af
 
     private Cursor<PublishProgress> publish(EndpointCall call) {
         VersionHistory history = requests.writable(call);
+        reads.require(call.exchange().caller(), cid(call));
         PublishAttempt attempt = attempt(
                 call,
                 history,
