@@ -38,7 +38,7 @@ import org.pinion.toolkit.table.RowFields;
  * @param details the feature's own fields, with values that {@link DagCbor} can encode
  */
 public record ClaimRow(Claim claim, String place, String group, long chargedBytes, Map<?, ?> details) {
-    /** The field with the user, for a {@link RecordCounter}. */
+    /** The field with the user, for a {@link org.pinion.spi.records.RecordCounter}. */
     public static final String USER = "user";
     /** The field with the group. */
     public static final String GROUP = "group";

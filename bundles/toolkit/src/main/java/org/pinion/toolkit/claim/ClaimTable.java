@@ -159,7 +159,7 @@ public final class ClaimTable extends ClaimReader {
         return Cid.ofBytes(HexFormat.of().parseHex(key, 0, key.indexOf('/')));
     }
 
-    /** These claims as a {@linkplain Commits#barrier barrier} shows them. */
+    /** These claims as a {@linkplain org.pinion.toolkit.table.Commits#barrier barrier} shows them. */
     public ClaimReader through(RecordReader reader) {
         return new ClaimReader(
                 kind, order, live.through(reader), places.through(reader), ends.through(reader), conversion::await);
