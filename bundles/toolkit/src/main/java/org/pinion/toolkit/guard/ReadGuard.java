@@ -14,6 +14,7 @@
 package org.pinion.toolkit.guard;
 
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.pinion.ipld.dag.path.IpfsPath;
@@ -36,6 +37,9 @@ import org.pinion.toolkit.internal.ReadRights;
  * @spec bundles/claims/README.md "Who may read"
  */
 public final class ReadGuard {
+    /** No credential has this attribute. */
+    private static final String EXEMPT = "pinion.reads-all";
+
     private final Part<LocalPrivacy> privacy;
     private final Part<ReadRights> rights;
     private final Part<ContentResolver> resolver;
@@ -47,9 +51,15 @@ public final class ReadGuard {
         resolver = parts.of(ContentResolver.class);
     }
 
+    /** A user who may read everything, whatever their role, for a door that has allowed its request by other means. Never blocks. */
+    public static Caller exempt(String user, Role role, String credential) {
+        return new Caller(Caller.Kind.USER, user, role, credential, Map.of(EXEMPT, "true"));
+    }
+
     /** Whether the cluster is not public, and the caller's role is below {@code manage}. */
     public boolean restricts(Caller caller) {
         return !caller.role().includes(Role.MANAGE)
+                && !caller.attributes().containsKey(EXEMPT)
                 && !privacy.get().ofContent().isPublic();
     }
 

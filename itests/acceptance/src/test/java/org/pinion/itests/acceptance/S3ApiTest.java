@@ -430,8 +430,7 @@ class S3ApiTest {
             Program.Result refused = cluster.peer(0).ctl("--token", token, "share", reference);
             assertThat(refused.out() + refused.err())
                     .as(reference)
-                    // The buckets of others do not exist for this token.
-                    .contains(reference.contains("payroll") ? "Code: 404" : "is not yours")
+                    .contains("Code: 404")
                     .doesNotContain("/share/");
         }
         assertThat(ctl("share", "ls")).doesNotContain("auditor");

@@ -42,7 +42,9 @@ import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.json.document.Documents;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
+import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.QuotaExceededException;
+import org.pinion.spi.access.Role;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.placement.PlacementConstraint;
 import org.pinion.spi.placement.PlacementRules;
@@ -407,5 +409,17 @@ class LinkClaimsTest {
         SimulatedCluster.await(
                 links.cluster.peer(0).get(ClusterRecords.class).put("links", row.id(), Documents.toJson(row)));
         return new Link(row.id(), LinkSecret.of(row, keys.open(row.key()).orElseThrow()), "");
+    }
+
+    @Test
+    void aTokenThatListsAllPinsOfAPublicClusterSharesNoneOfThem() {
+        try (LinkedCluster open = new LinkedCluster(SimulatedCluster.Mode.CRDT, 1)) {
+            open.nightly(LinkedCluster.ADA, 1, 1);
+            Caller monitor =
+                    new Caller(Caller.Kind.USER, "bob", Role.READ, "token bob", Map.of(Caller.ALL_PINS, "true"));
+
+            assertThatThrownBy(() -> open.share(monitor, TrackerFakes.cid(1).toString()))
+                    .hasMessageContaining("is not yours");
+        }
     }
 }

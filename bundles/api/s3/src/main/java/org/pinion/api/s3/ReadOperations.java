@@ -31,6 +31,7 @@ import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
 import org.pinion.spi.content.FileResponse;
 import org.pinion.spi.http.Exchange;
+import org.pinion.toolkit.guard.ReadGuard;
 
 /** Sends objects, their parts and their attributes. */
 final class ReadOperations {
@@ -41,7 +42,7 @@ final class ReadOperations {
 
     /** Who reads an object's content by its CID. The bucket has allowed that by then, so the content reader need not decide again. */
     static Caller reader(S3Call call) {
-        return Caller.user(call.exchange.caller().user(), Role.MANAGE, "object");
+        return ReadGuard.exempt(call.exchange.caller().user(), Role.READ, "object");
     }
 
     private ReadOperations() {}
