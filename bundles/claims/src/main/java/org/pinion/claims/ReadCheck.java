@@ -16,6 +16,7 @@ package org.pinion.claims;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.pinion.common.BoundedMap;
 import org.pinion.ipld.dag.DagLinks;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Hashes;
@@ -67,6 +69,14 @@ final class ReadCheck implements ReadRights {
     /** Bounds the search among the ends of content that many have deleted. */
     private static final int MAX_ENDS = 1000;
 
+    /** A page reads many files below one root. As a credential does, a right ends within this time. */
+    private static final Duration REMEMBERED = Duration.ofMillis(500);
+
+    private static final int MAX_REMEMBERED = 4096;
+
+    /** When each of the latest reads was allowed, in nanoseconds. */
+    private final Map<Wanted, Long> allowed = Collections.synchronizedMap(new BoundedMap<>(MAX_REMEMBERED, false));
+
     private final Ledger ledger;
     private final Executors executors;
     private final Queries queries;
@@ -106,6 +116,12 @@ final class ReadCheck implements ReadRights {
         if (isInline(block)) {
             return isClaimed(caller, block) || hasReadableLinks(block, link -> mayRead(caller, link));
         }
+        Wanted read = new Wanted(caller.user(), caller.attributes(), List.of(block));
+        long now = executors.nanoTime();
+        Long since = allowed.get(read);
+        if (since != null && now - since < REMEMBERED.toNanos()) {
+            return true;
+        }
         ReadTrails known = trails.get();
         Predicate<Cid> isOpen = root -> isOwnOrPublished(caller, root) || wasOwn(caller, root);
         Optional<Cid> root = rootHere(caller, block, LOOKUP_LIMIT)
@@ -114,7 +130,10 @@ final class ReadCheck implements ReadRights {
                 .or(() -> findElsewhere(caller, List.of(block)).map(Reach::root).findFirst())
                 .or(() ->
                         known.rootAbove(caller.user(), block, Integer.MAX_VALUE).filter(isOpen));
-        root.ifPresent(found -> known.read(caller.user(), block, found));
+        root.ifPresent(found -> {
+            allowed.put(read, now);
+            known.read(caller.user(), block, found);
+        });
         return root.isPresent();
     }
 
