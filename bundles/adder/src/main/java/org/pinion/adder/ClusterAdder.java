@@ -251,8 +251,7 @@ public final class ClusterAdder implements Adder, MergingAdder, ReplacingAdder, 
         Caller caller = target instanceof QuotaAwareTarget known ? known.uploader() : null;
         return caller == null || !reads.restricts(caller)
                 ? null
-                : new RestrictedUploader(
-                        caller, reads, sent, List.of("", "unixfs").contains(params.format()));
+                : new RestrictedUploader(caller, reads, sent, UploadParams.sendsPlainFiles(params));
     }
 
     /** The target of the operator's adds. */

@@ -80,7 +80,7 @@ public final class UploadPlan implements AutoCloseable {
         // The peer's output could not be told apart for two files of one name.
         if (names.size() < files.files().size()
                 || !files.isUnread()
-                || !List.of("", "unixfs").contains(params.format())
+                || !UploadParams.sendsPlainFiles(params)
                 || params.shard()
                 || params.noCopy()
                 || params.progress()) {

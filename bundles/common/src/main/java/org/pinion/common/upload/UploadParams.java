@@ -13,6 +13,7 @@
  */
 package org.pinion.common.upload;
 
+import java.util.List;
 import org.pinion.ipld.dag.unixfs.ImportOptions;
 import org.pinion.ipld.dag.unixfs.Layout;
 import org.pinion.ipld.multiformats.Hashes;
@@ -80,5 +81,10 @@ public final class UploadParams {
 
     private static ClusterException bad(String text) {
         return new ClusterException(ErrorCode.BAD_REQUEST, text);
+    }
+
+    /** Whether an add sends the bytes of files, from which the peer builds the DAG, and no blocks with links of their own. */
+    public static boolean sendsPlainFiles(AddParams params) {
+        return List.of("", "unixfs").contains(params.format());
     }
 }

@@ -98,7 +98,7 @@ record Request(
     }
 
     static String keyOf(Cid cid, String user, long version) {
-        return prefix(cid) + user + "/" + HexFormat.of().toHexDigits(version);
+        return prefix(cid, user) + HexFormat.of().toHexDigits(version);
     }
 
     /**
@@ -106,12 +106,17 @@ record Request(
      * request each, whose terms all hold.
      */
     String countedAs() {
-        return kind == Kind.PIN ? prefix(cid()) + user + "/" : key();
+        return kind == Kind.PIN ? prefix(cid(), user) : key();
     }
 
     /** What the keys of all requests for a CID begin with. */
     static String prefix(Cid cid) {
         return HexFormat.of().formatHex(cid.bytes()) + "/";
+    }
+
+    /** What the keys of a user's requests for a CID begin with. */
+    static String prefix(Cid cid, String user) {
+        return prefix(cid) + user + "/";
     }
 
     /** The CID that a key begins with. */

@@ -293,7 +293,7 @@ final class RequestIndexer {
     }
 
     private boolean hasAnother(Request ended) {
-        String prefix = Request.prefix(ended.cid()) + ended.user() + "/";
+        String prefix = Request.prefix(ended.cid(), ended.user());
         return !records.stored(prefix).filter(Request::isVisible).take(1).isEmpty();
     }
 

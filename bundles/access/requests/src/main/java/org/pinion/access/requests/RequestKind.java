@@ -101,7 +101,7 @@ final class RequestKind implements ClaimKind {
     @Override
     public Optional<Cursor<Claim>> live(Cid cid, Caller caller) {
         ClaimTable table = services.records().table();
-        return Optional.of(table.rows(Request.prefix(cid) + caller.user() + "/", "")
+        return Optional.of(table.rows(Request.prefix(cid, caller.user()), "")
                 .filter(row -> !table.hasEnded(row.claim().key()))
                 .map(this::present));
     }

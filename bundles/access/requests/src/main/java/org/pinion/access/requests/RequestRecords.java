@@ -170,7 +170,7 @@ final class RequestRecords {
 
     /** The requests that a user has for a CID and can see, oldest first. */
     List<Request> of(Cid cid, String user) {
-        return scan(Request.prefix(cid) + user + "/", leftover -> {}).stream()
+        return scan(Request.prefix(cid, user), leftover -> {}).stream()
                 .filter(Request::isVisible)
                 .toList();
     }

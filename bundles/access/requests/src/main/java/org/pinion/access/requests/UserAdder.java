@@ -23,6 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pinion.common.Waits;
+import org.pinion.common.upload.UploadParams;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -96,7 +97,7 @@ final class UserAdder implements Adder, MergingAdder, ReplacingAdder, TargetedAd
             Upload meter = new Upload(null, result -> {});
             meter.mayPrecedeBarrier = true;
             // Plain files link to nothing, and these uploads are neither resumed nor claimed by their CID.
-            boolean mayLink = !List.of("", "unixfs").contains(params.format());
+            boolean mayLink = !UploadParams.sendsPlainFiles(params);
             try {
                 return sources.adder()
                         .get()
