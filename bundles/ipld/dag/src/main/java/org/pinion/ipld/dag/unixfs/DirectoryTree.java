@@ -58,10 +58,9 @@ public final class DirectoryTree {
     }
 
     /**
-     * Puts a file or a symbolic link at a path; missing directories are implied, an earlier file there is replaced.
+     * Puts a file or a symbolic link at a path; missing directories are implied.
      *
-     * @throws IllegalArgumentException if the path has empty parts, "." or "..", is too deep, or collides with a directory
-     *     or a file
+     * @throws IllegalArgumentException if the path has empty parts, "." or "..", is too deep, or collides with a directory or a different file
      */
     public void put(String path, DagRoot file) {
         Deque<String> names = names(path);
@@ -70,7 +69,11 @@ public final class DirectoryTree {
         if (parent.directories.containsKey(last)) {
             throw new IllegalArgumentException("\"" + shown(path) + "\" is a directory already");
         }
-        parent.others.put(last, file);
+        DagRoot earlier = parent.others.putIfAbsent(last, file);
+        if (earlier != null && !earlier.cid().equals(file.cid())) {
+            throw new IllegalArgumentException("two different files are named \"" + shown(path)
+                    + "\"; rename one, or put them into folders of their own");
+        }
     }
 
     /**

@@ -119,6 +119,18 @@ class DirectoryTest {
     }
 
     @Test
+    void aTreeRefusesASecondFileWithThePathOfAnother() throws IOException {
+        DirectoryTree tree = new DirectoryTree(DEFAULT);
+        tree.put("docs/readme.txt", add("first"));
+        tree.put("docs/readme.txt", add("first"));
+        DagRoot second = add("second");
+
+        assertThatThrownBy(() -> tree.put("docs/readme.txt", second))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("two different files are named \"docs/readme.txt\"");
+    }
+
+    @Test
     void namesAreSortedByTheirBytesNotTheirChars() throws IOException {
         DirectoryBuilder builder = new DirectoryBuilder(DEFAULT);
         DagRoot file = add("1");
