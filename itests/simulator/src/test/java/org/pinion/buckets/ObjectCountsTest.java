@@ -32,8 +32,12 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.pintracker.common.AbstractTracker;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
+import org.pinion.spi.Pin;
+import org.pinion.spi.PinOptions;
 import org.pinion.spi.TrackerStatus;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.pintracker.PinTracker;
+import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.ClaimTable;
 import org.pinion.toolkit.internal.NodeReceipts;
 import org.pinion.toolkit.internal.UserTrash;
@@ -94,6 +98,19 @@ class ObjectCountsTest {
 
         assertThat(rowsOf(() -> buckets.open(1).remove(List.of(KEY))))
                 .allSatisfy(rows -> assertThat(rows).hasSize(21));
+    }
+
+    @Test
+    void aSharedPinListsTheObjectWhenItsWriteSucceeds() {
+        cluster.peer(0).operator().pin(Pin.of(CONTENT, PinOptions.NONE));
+        cluster.settle();
+
+        buckets.upload(1, KEY, 1);
+
+        assertThat(OwnerMarks.of(
+                                cluster.peer(1).get(PinState.class).get(CONTENT).orElseThrow())
+                        .listed())
+                .hasSize(1);
     }
 
     @Test

@@ -45,9 +45,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>{@link #store}: the holders fsync the blocks, and their receipts prove the copies.
- *   <li>{@link #commit}: with enough receipts the owner is committed at a majority, and the client gets its response. Under Raft that commit
- *       has the pin of new content, which ends the write. Without the receipts the pin comes first, and the commit waits until it is stored.
- *   <li>{@link #finish}, in the background: any other pin is written, and the holders may release their receipts.
+ *   <li>{@link #commit}: with enough receipts the owner is committed at a majority, and the client gets its response. Under Raft that commit has the pin of new content, and any other pin is written before the response, which ends the write. Without the receipts the pin comes first, and the commit waits until it is stored.
+ *   <li>{@link #finish}, in the background: under CRDT the pin is written, and the holders may release their receipts.
  * </ol>
  *
  * An add whose caller writes the pin itself goes from the first step to the last by {@link #end}. One thread at a time; methods block.
@@ -191,7 +190,25 @@ final class ContentWrite implements ContentWrites.Write {
             throw e;
         }
         committed = described;
-        end();
+        if (services.commitsPins()) {
+            pinBeforeResponse(described);
+        } else {
+            end();
+        }
+    }
+
+    /** For a pin that has other owners, or that a concurrent change has kept out of the commit. */
+    private void pinBeforeResponse(PinOwner owner) {
+        try {
+            receipts.settle(Waits.await(pin(owner), CLAIM_TIMEOUT, "pinning " + root));
+        } catch (ClusterException e) {
+            end();
+            throw new ClusterException(
+                    ErrorCode.UNAVAILABLE,
+                    "the write has taken effect, but " + root + " is not pinned for it yet: " + e.getMessage()
+                            + "; try again",
+                    e);
+        }
     }
 
     /** The order without receipts: only a pin keeps the copies, and only its holders' reports prove them. */

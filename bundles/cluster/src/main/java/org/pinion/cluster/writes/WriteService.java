@@ -22,6 +22,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.content.ContentCommitter;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.internal.ContentWrites;
 import org.pinion.toolkit.internal.CopyStore;
@@ -41,6 +42,7 @@ public final class WriteService implements ContentWrites, ContentCommitter {
                 peer.part(PinOwners.class),
                 peer.part(PinStorage.class),
                 peer.part(UnpinRetention.class),
+                peer.part(RecordQuorum.class),
                 firstPins,
                 pins,
                 new PendingWrites(peer));

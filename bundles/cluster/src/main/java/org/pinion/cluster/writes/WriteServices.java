@@ -19,6 +19,7 @@ import org.pinion.spi.exec.Executors;
 import org.pinion.spi.owner.PinOwners;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.internal.UnpinRetention;
+import org.pinion.spi.records.RecordQuorum;
 import org.pinion.spi.stored.PinStorage;
 import org.pinion.toolkit.internal.CopyStore;
 import org.pinion.toolkit.internal.Members;
@@ -31,12 +32,19 @@ record WriteServices(
         Part<PinOwners> owners,
         Part<PinStorage> storage,
         Part<UnpinRetention> trash,
+        Part<RecordQuorum> quorum,
         FirstPins firstPins,
         CommittedPins pins,
         PendingWrites pending) {
     boolean issuesReceipts(PeerId peer) {
         CopyStore store = copies.now();
         return store != null && store.issuesReceipts(peer);
+    }
+
+    /** Whether pins reach a majority as records do, so that a response can promise the pin too. */
+    boolean commitsPins() {
+        RecordQuorum records = quorum.now();
+        return records != null && records.commitsPins();
     }
 
     /** True while the trash is stopped, because it may have the content. Blocks on the disk. */
