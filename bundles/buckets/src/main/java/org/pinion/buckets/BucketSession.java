@@ -54,6 +54,9 @@ final class BucketSession implements OpenBucket {
     private static final String SNAPSHOT_KEY = "snapshot";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** Clients give up repeating a write well within this time. */
+    private static final Duration MAX_REPETITION_DELAY = Duration.ofHours(1);
+
     private final BucketsModule module;
     private final BucketTables tables;
 
@@ -319,7 +322,8 @@ final class BucketSession implements OpenBucket {
                             check,
                             !condition.equals(Precondition.NONE),
                             heartbeat,
-                            completed == null ? List.of() : uploadsIn(reader()).recordsOf(completed)));
+                            completed == null ? List.of() : uploadsIn(reader()).recordsOf(completed),
+                            false));
             return object;
         } catch (BucketException refusal) {
             return repeated(object, completed, refusal);
@@ -330,7 +334,10 @@ final class BucketSession implements OpenBucket {
         BucketCatalog.require(caller, Role.OWN, "overwriting an object");
     }
 
-    /** A client repeats a write whose response it has missed, which must succeed although it may not overwrite. */
+    /**
+     * A client repeats a write whose response it has missed, which must succeed although it may not overwrite.
+     * Any other write of equal bytes is refused, because the object would keep its metadata, and the age by which it expires.
+     */
     private StoredObject repeated(StoredObject object, @Nullable Upload completed, BucketException refusal) {
         if (refusal.reason() != BucketException.Reason.ACCESS_DENIED
                 || caller.role().includes(Role.OWN)) {
@@ -339,6 +346,8 @@ final class BucketSession implements OpenBucket {
         ObjectContent sent = object.content();
         StoredObject stored = tables.barrier()
                 .object(row(), object.key())
+                .filter(current -> current.content().attributes().equals(sent.attributes())
+                        && current.modified().plus(MAX_REPETITION_DELAY).isAfter(object.modified()))
                 .filter(current -> current.content().cid().equals(sent.cid())
                         || (!sent.etag().isEmpty()
                                 && current.content().etag().equals(sent.etag())
@@ -452,7 +461,8 @@ final class BucketSession implements OpenBucket {
                         (records, current) -> uploadsIn(records).requireUnfinished(upload),
                         false,
                         heartbeat,
-                        List.of()));
+                        List.of(),
+                        false));
         return part;
     }
 
@@ -516,7 +526,8 @@ final class BucketSession implements OpenBucket {
                         row(),
                         "",
                         new StoredObject(SNAPSHOT_KEY, content, listed, BucketCatalog.userOf(caller), "")),
-                new VersionWriter.Terms(List.of(), false, (records, current) -> {}, false, heartbeat, List.of()));
+                new VersionWriter.Terms(
+                        List.of(), false, (records, current) -> {}, false, heartbeat, List.of(), false));
         return folder;
     }
 }

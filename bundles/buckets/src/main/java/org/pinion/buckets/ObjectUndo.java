@@ -74,10 +74,10 @@ final class ObjectUndo implements UndoRules {
                 requireFree(current, former);
             }
             module.writer().requireAllowed(former.cid());
-            if (how.isDryRun()) {
-                module.writer().checkQuota(former);
-            } else {
+            if (!how.isDryRun()) {
                 write(reader, former, bucket, how);
+            } else if (!how.isAdmitted()) {
+                module.writer().checkQuota(former);
             }
         }
         if (!bucket.deleted()) {
@@ -113,7 +113,8 @@ final class ObjectUndo implements UndoRules {
                 .write(
                         reader,
                         module.writer().restored(former),
-                        new VersionWriter.Terms(holders, !fetches, check, false, () -> {}, List.of()));
+                        new VersionWriter.Terms(
+                                holders, !fetches, check, false, () -> {}, List.of(), how.isAdmitted()));
     }
 
     private static Optional<ObjectVersion> versionOf(BucketReader reader, Claim claim) {

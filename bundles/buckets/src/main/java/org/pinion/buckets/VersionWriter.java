@@ -62,6 +62,7 @@ final class VersionWriter {
      * @param isConditional whether that check has to hold at the commit
      * @param heartbeat runs while the copies are awaited
      * @param consumed the upload and the parts that the version completes, whose bytes the quota has counted; otherwise empty
+     * @param isAdmitted whether the quota has been checked for a larger change to which the write belongs
      */
     record Terms(
             List<PeerId> holders,
@@ -69,8 +70,10 @@ final class VersionWriter {
             BiConsumer<BucketReader, Optional<ObjectVersion>> check,
             boolean isConditional,
             Runnable heartbeat,
-            List<ObjectVersion> consumed) {
-        static final Terms PLAIN = new Terms(List.of(), true, (reader, current) -> {}, false, () -> {}, List.of());
+            List<ObjectVersion> consumed,
+            boolean isAdmitted) {
+        static final Terms PLAIN =
+                new Terms(List.of(), true, (reader, current) -> {}, false, () -> {}, List.of(), false);
     }
 
     VersionWriter(VersionCommits commits, DefaultCopies copies, Guards guards, Parts parts) {
@@ -210,14 +213,13 @@ final class VersionWriter {
             return terms.consumed().isEmpty() ? entry.chargedBytes() : 0;
         }
 
+        private void admit(Runnable write) {
+            VersionWriter.this.admit(entry, terms.isAdmitted() ? 0 : admitted(), write);
+        }
+
         @Override
         public void record() {
-            admit(
-                    entry,
-                    admitted(),
-                    () -> tables.claims()
-                            .put(tables.commits().begin(), pending())
-                            .commit(RecordCommit.Durability.LOCAL));
+            admit(() -> tables.claims().put(tables.commits().begin(), pending()).commit(RecordCommit.Durability.LOCAL));
             isRecorded = true;
             if (tables.commits().isBehind()) {
                 // The pin is derived from this peer's own records, which have to include the bucket's copies.
@@ -243,14 +245,14 @@ final class VersionWriter {
             if (isRecorded) {
                 put();
             } else {
-                admit(entry, admitted(), this::put);
+                admit(this::put);
             }
         }
 
         @Override
         public boolean commit(DerivedPin pin, boolean isInTrash) {
             AtomicBoolean hasPin = new AtomicBoolean();
-            admit(entry, admitted(), () -> {
+            admit(() -> {
                 hasPin.set(
                         terms.consumed().isEmpty() && commits.putWithPin(barrier, entry, this::check, pin, isInTrash));
                 if (!hasPin.get()) {

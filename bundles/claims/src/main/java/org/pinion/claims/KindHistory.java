@@ -167,15 +167,18 @@ record KindHistory(KindLedger ledger, UndoRules rules, EndIndex index, Erasures 
         Claim former = latest(
                         Stream.concat(live.stream().filter(one -> !one.began().isAfter(time)), ended.stream()))
                 .orElse(null);
+        long displacedBytes = Math.max(0, current.map(Claim::bytes).orElse(0L));
         if (former == null) {
-            return current.map(claim -> new Step(Action.RELEASE, claim));
+            return current.map(claim -> new Step(Action.RELEASE, claim, displacedBytes));
         }
         // Equal content can have other metadata, which only the rules know.
         if (current.filter(claim -> claim.cid().equals(former.cid())).isPresent()
                 && (former.isLive() || rules.standing(former) == UndoRules.Standing.OBSOLETE)) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Step(!former.isLive() && erasures.covers(former) ? Action.REFUSE_ERASED : Action.REPLACE, former));
+        return Optional.of(new Step(
+                !former.isLive() && erasures.covers(former) ? Action.REFUSE_ERASED : Action.REPLACE,
+                former,
+                displacedBytes));
     }
 }

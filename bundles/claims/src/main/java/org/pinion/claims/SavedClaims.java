@@ -191,7 +191,9 @@ final class SavedClaims {
             var unused = ledger.rules()
                     .undo()
                     .orElseThrow()
-                    .restore(claim, new UndoRules.Restore(content, List.of(), false, Caller.operator("", ""), true));
+                    .restore(
+                            claim,
+                            new UndoRules.Restore(content, List.of(), false, Caller.operator("", ""), true, false));
             return "it has changed during the import";
         } catch (ClusterException refusal) {
             return String.valueOf(refusal.getMessage());

@@ -161,6 +161,11 @@ public final class TrashCalls {
             return new RestoreOptions(query.with("kind", kind));
         }
 
+        /** Whether a restore to a time makes the other changes if something cannot return. Otherwise it changes nothing. */
+        public RestoreOptions withPartial(boolean partial) {
+            return new RestoreOptions(query.with("partial", partial));
+        }
+
         /** Whether to report what would be restored, and change nothing. */
         public RestoreOptions withDryRun(boolean dryRun) {
             return new RestoreOptions(query.with("dry-run", dryRun));

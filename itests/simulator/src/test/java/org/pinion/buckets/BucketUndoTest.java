@@ -178,23 +178,103 @@ class BucketUndoTest {
 
     @ParameterizedTest
     @EnumSource(SimulatedCluster.Mode.class)
-    void aKeyWhoseFormerContentIsErasedKeepsWhatItHasAndFailsTheRestore(SimulatedCluster.Mode mode) {
+    void aKeyWhoseFormerContentIsErasedStopsTheRestoreUnlessThatMayBePartial(SimulatedCluster.Mode mode) {
         start(mode);
         buckets.put(0, "erased", 1);
         buckets.put(0, "kept", 2);
         String then = "as-of=" + cluster.now();
         cluster.run(Duration.ofSeconds(1));
         buckets.put(0, "erased", 3);
+        buckets.put(0, "added", 4);
         delete("kept");
         operator().lines("TrashEmpty", "pin=photos/erased");
         cluster.settle();
+        Map<String, ObjectContent> before = objects();
 
-        List<String> lines = restore("pin=photos", then);
+        for (String dryRun : List.of("dry-run=true", "dry-run=false")) {
+            assertThat(restore("pin=photos", then, dryRun))
+                    .anyMatch(line -> line.matches("cannot restore photos/erased: .*erased it"))
+                    .last()
+                    .asString()
+                    .startsWith("NOT_FOUND: 1 of 3 ")
+                    .contains("--partial");
+            assertThat(objects()).isEqualTo(before);
+        }
 
-        assertThat(lines).anyMatch(line -> line.matches("cannot restore photos/erased: .*erased it"));
-        assertThat(lines).last().asString().startsWith("NOT_FOUND: 1 of 2 ");
+        List<String> lines = restore("pin=photos", then, "partial=true");
+
+        assertThat(lines)
+                .filteredOn(line -> line.matches("cannot restore photos/erased: .*erased it"))
+                .hasSize(1);
+        assertThat(lines).last().asString().startsWith("NOT_FOUND: 1 of 3 ");
         assertThat(objects()).isEqualTo(Map.of("erased", content(3), "kept", content(2)));
         assertThat(cluster.content.holders(content(1).cid())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(SimulatedCluster.Mode.class)
+    void renamedKeysReturnAlthoughTheQuotaHasNoRoomForBothNames(SimulatedCluster.Mode mode) {
+        start(mode);
+        IntStream.range(0, 9).forEach(number -> buckets.put(0, "old/" + number, number));
+        Map<String, ObjectContent> before = objects();
+        String then = "as-of=" + cluster.now();
+        cluster.run(Duration.ofSeconds(1));
+        IntStream.range(0, 9).forEach(number -> buckets.put(0, "locked/" + number, number));
+        delete(before.keySet().toArray(String[]::new));
+        operator().call("SetQuota", "user=ada", "bytes=10000");
+        cluster.settle();
+
+        assertThat(restoreAs(ADA, "pin=photos", then, "dry-run=true")).endsWith("It would restore 9 and remove 9.");
+        List<String> lines = restoreAs(ADA, "pin=photos", then);
+
+        assertThat(lines.subList(0, 9)).allMatch(line -> line.startsWith("restored photos/old/"));
+        assertThat(objects()).isEqualTo(before);
+    }
+
+    @Test
+    void aResultThatExceedsTheQuotaChangesNothing() {
+        start(SimulatedCluster.Mode.RAFT);
+        IntStream.range(0, 4).forEach(number -> buckets.put(0, "old/" + number, number));
+        String then = "as-of=" + cluster.now();
+        cluster.run(Duration.ofSeconds(1));
+        delete(objects().keySet().toArray(String[]::new));
+        buckets.put(0, "new/a", 5);
+        operator().call("SetQuota", "user=ada", "bytes=3500");
+        cluster.settle();
+
+        for (String dryRun : List.of("dry-run=true", "dry-run=false")) {
+            // The prefixes must not free the bytes of their key a second time.
+            assertThat(restoreAs(ADA, "pin=photos/new/", "pin=photos", "pin=photos/new*", then, dryRun))
+                    .last()
+                    .asString()
+                    .contains("quota of ada", "4.0 kB", "3.5 kB");
+        }
+        assertThat(objects()).containsOnlyKeys("new/a");
+
+        restoreAs(ADA, "pin=photos", then, "partial=true");
+        assertThat(objects()).hasSize(2).doesNotContainKey("new/a");
+    }
+
+    @Test
+    void nothingIsRemovedIfAKeyFailsThatThePlanHadAccepted() {
+        start(SimulatedCluster.Mode.CRDT);
+        buckets.put(0, "old", 1);
+        String then = "as-of=" + cluster.now();
+        cluster.run(Duration.ofSeconds(10));
+        delete("old");
+        buckets.put(0, "added", 2);
+        cluster.run(Duration.ofMinutes(2));
+        cluster.content.withdrawn.add(content(1).cid());
+        List.of(0, 1).forEach(index -> lose(cluster.peer(index), 1));
+        List.of(0, 1).forEach(index -> cluster.peer(index).node.failure = "disk full");
+
+        assertThat(restore("pin=photos", then)).last().asString().contains("nothing was removed");
+        assertThat(objects()).containsOnlyKeys("added");
+
+        cluster.peers.forEach(peer -> peer.node.failure = "");
+        cluster.settle();
+        restore("pin=photos", then);
+        assertThat(objects()).containsOnlyKeys("old");
     }
 
     private Map<String, StoredObject> stored() {

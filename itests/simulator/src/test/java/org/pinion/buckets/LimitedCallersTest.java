@@ -20,6 +20,7 @@ import static org.pinion.buckets.BucketCluster.BUCKET;
 import static org.pinion.buckets.BucketCluster.assertDenied;
 import static org.pinion.buckets.BucketCluster.content;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -188,8 +189,8 @@ class LimitedCallersTest {
         ObjectContent otherChunks = new ObjectContent(content(2).cid(), 1000, 1000, "1", Map.of(), List.of());
 
         buckets.buckets(1).openForUpload(ADDER, BUCKET).checkWrite("a", NONE);
-        assertThat(open(ADDER).put("a", content(1).withAttributes(Map.of("type", "other")), NONE))
-                .isEqualTo(first);
+        assertThat(open(ADDER).put("a", content(1), NONE)).isEqualTo(first);
+        assertDenied(() -> open(ADDER).put("a", content(1).withAttributes(Map.of("type", "other")), NONE));
         assertThat(open(ADDER).copy("a", otherChunks, NONE)).isEqualTo(first);
         assertDenied(() -> open(ADDER).put("a", content(2), NONE));
         assertDenied(() ->
@@ -205,13 +206,19 @@ class LimitedCallersTest {
         buckets = new BucketCluster(Mode.RAFT, 1);
         buckets.beforeCommit(1, ClaimTable.LIVE, () -> buckets.put(0, "a", 1));
 
-        assertThat(open(ADDER)
-                        .put("a", content(1).withAttributes(Map.of("type", "other")), NONE)
-                        .content())
-                .isEqualTo(content(1));
+        assertThat(open(ADDER).put("a", content(1), NONE).content()).isEqualTo(content(1));
         BucketCluster.assertRefused(
                 BucketException.Reason.PRECONDITION_FAILED,
                 () -> open(ADDER).put("a", content(1), new Precondition("", "*")));
+    }
+
+    @Test
+    void equalBytesAreRefusedLongAfterTheWriteBecauseTheyWouldKeepItsAge() {
+        buckets = new BucketCluster(Mode.RAFT, 1);
+        open(ADDER).put("a", content(1), NONE);
+        buckets.cluster.run(Duration.ofMinutes(61));
+
+        assertDenied(() -> open(ADDER).put("a", content(1), NONE));
     }
 
     @Test

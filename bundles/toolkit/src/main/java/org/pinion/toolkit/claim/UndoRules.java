@@ -85,8 +85,10 @@ public interface UndoRules {
      * @param replaces whether it may end the current claim of its label
      * @param caller who has asked for it, and has been authorized
      * @param isDryRun whether it only checks
+     * @param isAdmitted whether the result of the whole restore fits into the quota, so that a claim which is no pin may exceed it until others have ended
      */
-    record Restore(Pin content, List<Pin> parts, boolean replaces, Caller caller, boolean isDryRun) {
+    record Restore(
+            Pin content, List<Pin> parts, boolean replaces, Caller caller, boolean isDryRun, boolean isAdmitted) {
         /** Copies the list. */
         public Restore {
             parts = List.copyOf(parts);

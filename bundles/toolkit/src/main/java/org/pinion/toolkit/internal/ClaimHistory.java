@@ -123,6 +123,15 @@ public interface ClaimHistory {
         REFUSE_ERASED
     }
 
-    /** One change of a restore. Steps for different labels are independent. */
-    record Step(Action action, Claim claim) {}
+    /**
+     * One change of a restore. Steps for different labels are independent.
+     *
+     * @param displacedBytes the size of the current claim that it ends; 0 if there is none
+     */
+    record Step(Action action, Claim claim, long displacedBytes) {
+        /** A step that ends no claim. */
+        public Step(Action action, Claim claim) {
+            this(action, claim, 0);
+        }
+    }
 }

@@ -66,7 +66,7 @@ class RequestUndoTest extends RequestRecordsFixture {
     }
 
     private String restore(Request request, Caller caller, boolean isDryRun) {
-        return rules.restore(claimOf(request), new UndoRules.Restore(HELD, List.of(), false, caller, isDryRun));
+        return rules.restore(claimOf(request), new UndoRules.Restore(HELD, List.of(), false, caller, isDryRun, false));
     }
 
     @Test

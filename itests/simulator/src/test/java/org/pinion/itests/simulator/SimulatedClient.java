@@ -205,6 +205,11 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
                         one.name(),
                         one.schema().keywords().getOrDefault("default", "").toString()));
         Stream.of(parameters).map(pair -> pair.split("=", 2)).forEach(pair -> values.put(pair[0], pair[1]));
+        Function<Object[], List<String>> texts = name -> Stream.of(parameters)
+                .map(pair -> pair.split("=", 2))
+                .filter(pair -> pair[0].equals(name[0]) && !pair[1].isEmpty())
+                .map(pair -> pair[1])
+                .toList();
         Function<Object[], String> text = name -> Objects.requireNonNull(values.get((String) name[0]));
         try {
             return asJson(endpoint.jsonHandler()
@@ -219,7 +224,7 @@ public record SimulatedClient(SimulatedPeer peer, Caller caller, String remote) 
                                     "flag",
                                     text.andThen(Boolean::parseBoolean),
                                     "texts",
-                                    text.andThen(value -> value.isEmpty() ? List.of() : List.of(value)),
+                                    texts,
                                     "body",
                                     none -> values,
                                     "exchange",

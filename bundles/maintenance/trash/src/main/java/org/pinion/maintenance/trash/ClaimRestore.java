@@ -40,7 +40,6 @@ final class ClaimRestore {
     /** Longer than a write waits for its copies. */
     private static final Duration MAX_STEP_TIME = Duration.ofMinutes(35);
 
-    private final RestoreRequest request;
     private final TrashScope scope;
     private final ClaimCopies copies;
     private final Supplier<Workers> workers;
@@ -49,9 +48,8 @@ final class ClaimRestore {
     /** A step with its result, whose line is made on the command's own thread. */
     private record Running(ClaimHistory.Step step, Pin pin, RestoreContent content, CompletableFuture<String> remark) {}
 
-    ClaimRestore(RestoreRequest request, ClaimCopies copies, Supplier<Workers> workers) {
-        this.request = request;
-        scope = request.scope();
+    ClaimRestore(ClaimCopies copies, Supplier<Workers> workers) {
+        scope = copies.scope();
         this.copies = copies;
         this.workers = workers;
     }
@@ -66,7 +64,7 @@ final class ClaimRestore {
      *
      * @param isBesidePins whether the command also restores the removed pins that its filter selects
      */
-    List<TrashRestoreResult> take(List<ClaimHistory.Step> steps, boolean isBesidePins) {
+    List<TrashRestoreResult> take(RestoreRequest request, List<ClaimHistory.Step> steps, boolean isBesidePins) {
         List<ClaimCopies.Found> found =
                 copies.findSettled(steps.stream().map(ClaimHistory.Step::claim).toList());
         List<TrashRestoreResult> lines = new ArrayList<>();
@@ -76,26 +74,27 @@ final class ClaimRestore {
             if (isBesidePins && scope.isCoveredBy(claim, found.get(i).removed())) {
                 continue;
             }
-            running.add(start(steps.get(i), found.get(i)));
+            running.add(start(request, steps.get(i), found.get(i)));
             // The versions of a name and the requests for a CID depend on each other.
             if (running.size() == AT_ONCE || scope.isPin(claim)) {
-                finish(running, lines);
+                finish(request, running, lines);
             }
         }
-        finish(running, lines);
+        finish(request, running, lines);
         return lines;
     }
 
-    private Running start(ClaimHistory.Step step, ClaimCopies.Found found) {
+    private Running start(RestoreRequest request, ClaimHistory.Step step, ClaimCopies.Found found) {
         Pin pin = found.own().pin();
         try {
-            RestoreContent content = content(step, found);
+            RestoreContent content = content(request, step, found);
             UndoRules.Restore how = new UndoRules.Restore(
                     pin.withAllocations(content.holders()),
                     content.parts(),
                     step.action() == ClaimHistory.Action.REPLACE,
                     scope.caller(),
-                    request.dryRun());
+                    request.dryRun(),
+                    request.isAdmitted());
             return new Running(
                     step,
                     pin,
@@ -109,7 +108,7 @@ final class ClaimRestore {
         }
     }
 
-    private RestoreContent content(ClaimHistory.Step step, ClaimCopies.Found found) {
+    private RestoreContent content(RestoreRequest request, ClaimHistory.Step step, ClaimCopies.Found found) {
         Claim claim = step.claim();
         if (step.action() != ClaimHistory.Action.RESTORE && step.action() != ClaimHistory.Action.REPLACE) {
             return RestoreContent.NOT_NEEDED;
@@ -125,7 +124,7 @@ final class ClaimRestore {
                         scope.isPin(claim) ? PinRestore.FORCE_ADVICE : "; --force waits for another node to supply it");
     }
 
-    private void finish(List<Running> running, List<TrashRestoreResult> lines) {
+    private void finish(RestoreRequest request, List<Running> running, List<TrashRestoreResult> lines) {
         List<ClusterException> outages = new ArrayList<>();
         for (Running one : running) {
             boolean removes = one.step.action() == ClaimHistory.Action.RELEASE;

@@ -24,11 +24,27 @@ import org.pinion.spi.Pin;
  *
  * @param force whether content is restored although no copy is known
  * @param dryRun whether nothing is written
+ * @param isAdmitted as in {@link org.pinion.toolkit.claim.UndoRules.Restore}
  */
-record RestoreRequest(TrashScope scope, TrashedShards shards, InstantSource clock, boolean force, boolean dryRun) {
+record RestoreRequest(
+        TrashScope scope,
+        TrashedShards shards,
+        InstantSource clock,
+        boolean force,
+        boolean dryRun,
+        boolean isAdmitted) {
     static final String RESTORE = "restore";
     static final String REMOVE = "remove";
     static final String REFUSE = "refuse";
+
+    /** The dry run that finds out what cannot return, apart from the quota. */
+    RestoreRequest asPlan() {
+        return new RestoreRequest(scope, shards, clock, force, true, true);
+    }
+
+    RestoreRequest admitted() {
+        return new RestoreRequest(scope, shards, clock, force, dryRun, true);
+    }
 
     /** See {@link RestoreContent#of}. */
     RestoreContent content(TrashedPin trashed, String advice) {

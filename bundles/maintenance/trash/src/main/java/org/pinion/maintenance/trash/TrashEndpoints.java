@@ -35,6 +35,7 @@ import org.pinion.spi.PinOptions;
 import org.pinion.spi.PinType;
 import org.pinion.spi.access.Caller;
 import org.pinion.spi.access.Role;
+import org.pinion.spi.access.internal.ByteQuotas;
 import org.pinion.spi.cluster.PinsetImport;
 import org.pinion.spi.config.GoDuration;
 import org.pinion.spi.config.internal.ClusterConfig;
@@ -154,6 +155,10 @@ final class TrashEndpoints implements EndpointProvider, RetainedContent {
                                         "as-of",
                                         ApiSchema.STRING,
                                         "Put buckets, prefixes or names back as they were at a time in RFC 3339, or a duration ago"),
+                                Parameter.query(
+                                        "partial",
+                                        ApiSchema.BOOLEAN,
+                                        "With as-of, make the other changes even if something cannot return"),
                                 Parameter.query("force", ApiSchema.BOOLEAN, "Restore a pin even if no copy is left"),
                                 Parameter.query("dry-run", ApiSchema.BOOLEAN, "Only show what would be restored"))
                         .parameters(OWNER)
@@ -163,7 +168,7 @@ final class TrashEndpoints implements EndpointProvider, RetainedContent {
 The role manage restores anything, and users restore the objects that they have deleted. After "config set access.selfservice.restore true", users with the role own \
 undo their own unpins, within their quota.
 A deleted key gets what it had last. --as-of also undoes overwrites, and moves what was added since into the trash.
-What cannot return is listed with the reason, and the command then fails.
+What cannot return is listed with the reason, and the command then fails. With --as-of nothing changes then, unless you add --partial.
 An expiry that has passed is dropped, and sharded content needs all of its shards. A peer that was offline \
 records an unpin when it learns of it, so an old unpin can look recent: check --since with --dry-run.
 """)
@@ -316,7 +321,9 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
             if (goesBack) {
                 Instant time = pastTime(scope, call);
                 return restore.asOf(
-                        arguments.stream().distinct().map(selection::place).toList(), time);
+                        arguments.stream().distinct().map(selection::place).toList(),
+                        time,
+                        new RestorePlan(scope, parts.of(ByteQuotas.class), call.flag("partial")));
             }
             return restore.undo(
                     arguments.isEmpty() ? List.of(selection.all()) : selection.resolve(arguments, false),
@@ -333,10 +340,11 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                 new TrashedShards(scope.cluster(), state, copies),
                 clock,
                 call.flag("force"),
-                call.flag("dry-run"));
+                call.flag("dry-run"),
+                false);
         return new TrashRestore(
                 new PinRestore(request, state, part(PinText.class), part(PinsetImport.class)),
-                new ClaimRestore(request, new ClaimCopies(scope, state), workers::get),
+                new ClaimRestore(new ClaimCopies(scope, state), workers::get),
                 this::restored);
     }
 

@@ -45,6 +45,9 @@ import org.pinion.toolkit.text.ReportTexts;
  * line if one was not restored. For one thread at a time; blocks.
  */
 final class TrashRestore implements Cursor<TrashRestoreResult> {
+    /** A plan of many changes takes minutes, in which it would otherwise show nothing. */
+    private static final int CHECKS_PER_REPORT = 10_000;
+
     private final RestoreRequest request;
     private final TrashScope scope;
     private final PinRestore pins;
@@ -53,6 +56,7 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
     private final Map<String, Long> counts = new HashMap<>();
     private Cursor<TrashRestoreResult> lines = Cursor.empty();
     private Runnable checkSelection = () -> {};
+    private String consequence = "";
 
     /** {@code done} is called with the number of restored pins and claims after each page. */
     TrashRestore(PinRestore pins, ClaimRestore claims, IntConsumer done) {
@@ -72,13 +76,13 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
                 Cursors.flatMap(Cursor.of(targets), target -> target.pins().get())
                         .filter(found ->
                                 targets.size() == 1 || seen.add(found.pin().cid())),
-                pins::restore));
+                page -> counted(pins.restore(page))));
         for (TrashSelection.Target target : targets) {
             ClaimHistory.Selection selection = target.claims();
             if (selection != null) {
                 phases.add(() -> inPages(
                         scope.undo(selection).filter(step -> isWanted(selection, step.claim())),
-                        steps -> claims.take(steps, !selection.isExact())));
+                        steps -> counted(claims.take(request, steps, !selection.isExact()))));
             }
         }
         lines = Cursors.flatMap(Cursor.of(phases), Supplier::get);
@@ -105,17 +109,81 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
                 || (!selection.isExact() && scope.pins() == null);
     }
 
-    /** Puts labels back as they were at a time, and ends with a summary. */
-    TrashRestore asOf(List<Map.Entry<ClaimHistory.Selection, Claim>> places, Instant time) {
+    /** Puts labels back as they were at a time, and ends with a summary. It plans first, then restores, and removes last. */
+    TrashRestore asOf(List<Map.Entry<ClaimHistory.Selection, Claim>> places, Instant time, RestorePlan plan) {
         Instant began = request.clock().instant().truncatedTo(ChronoUnit.MILLIS);
         // A change within that millisecond would count as made before it, and an undo would miss it.
         Waits.pause(Duration.ofMillis(1), new CompletableFuture<>());
-        List<Supplier<Cursor<TrashRestoreResult>>> phases = new ArrayList<>();
-        places.forEach(place -> phases.add(
-                () -> inPages(scope.ledger().asOf(place.getKey(), time), steps -> claims.take(steps, false))));
-        phases.add(() -> Cursor.of(List.of(summary(places.get(0).getValue(), time, began))));
+        List<ClaimHistory.Selection> selections =
+                withoutOverlaps(places.stream().map(Map.Entry::getKey).toList());
+        Supplier<Cursor<ClaimHistory.Step>> steps = () -> Cursors.flatMap(
+                Cursor.of(selections), selection -> scope.ledger().asOf(selection, time));
+        List<Supplier<Cursor<TrashRestoreResult>>> phases = List.of(
+                () -> inPages(steps.get(), page -> check(page, plan)),
+                () -> restore(steps, plan),
+                () -> remove(steps, plan),
+                () -> Cursor.of(List.of(summary(places.get(0).getValue(), time, began))));
         lines = Cursors.flatMap(Cursor.of(phases), Supplier::get);
         return this;
+    }
+
+    /** The plan would count a label twice that two arguments name. */
+    private static List<ClaimHistory.Selection> withoutOverlaps(List<ClaimHistory.Selection> given) {
+        List<ClaimHistory.Selection> distinct = given.stream().distinct().toList();
+        return distinct.stream()
+                .filter(one -> distinct.stream()
+                        .noneMatch(other -> !other.equals(one)
+                                && other.kinds().equals(one.kinds())
+                                && other.labels().isPrefix()
+                                && one.labels()
+                                        .label()
+                                        .startsWith(other.labels().label())))
+                .toList();
+    }
+
+    /** Returns all lines for a dry run, and otherwise those of the refusals that will stop the restore. */
+    private List<TrashRestoreResult> check(List<ClaimHistory.Step> page, RestorePlan plan) {
+        long earlierReports = plan.steps() / CHECKS_PER_REPORT;
+        List<TrashRestoreResult> planned = new ArrayList<>(claims.take(request.asPlan(), page, false));
+        for (int i = 0; i < planned.size(); i++) {
+            plan.add(page.get(i), planned.get(i));
+        }
+        if (request.dryRun()) {
+            return counted(planned);
+        }
+        planned.removeIf(line -> plan.acceptsPart() || !RestoreRequest.REFUSE.equals(line.action()));
+        if (plan.steps() / CHECKS_PER_REPORT > earlierReports) {
+            planned.add(note(page.get(0).claim(), "Checked " + plan.steps() + " changes; none is made yet."));
+        }
+        return planned;
+    }
+
+    private Cursor<TrashRestoreResult> restore(Supplier<Cursor<ClaimHistory.Step>> steps, RestorePlan plan) {
+        requireNoOutage();
+        RestoreRequest checked = plan.check(request.dryRun()) ? request.admitted() : request;
+        return request.dryRun() || plan.steps() == 0
+                ? Cursor.empty()
+                : inPages(
+                        steps.get().filter(step -> step.action() != ClaimHistory.Action.RELEASE),
+                        page -> counted(claims.take(checked, page, false)));
+    }
+
+    /** The newer keys may be all that is left of what has failed to return, as in a repository of backups. */
+    private Cursor<TrashRestoreResult> remove(Supplier<Cursor<ClaimHistory.Step>> steps, RestorePlan plan) {
+        if (request.dryRun() || !plan.hasRemovals()) {
+            return Cursor.empty();
+        }
+        if (count(RestoreRequest.REFUSE) > 0 && !plan.acceptsPart()) {
+            consequence = ", so nothing was removed; run it again, or add --partial to go on without them";
+            return Cursor.empty();
+        }
+        return inPages(
+                steps.get().filter(step -> step.action() == ClaimHistory.Action.RELEASE),
+                page -> counted(claims.take(request, page, false)));
+    }
+
+    private static TrashRestoreResult note(Claim sample, String message) {
+        return new TrashRestoreResult(sample.cid(), "", false, List.of(), false, message, "summary");
     }
 
     private TrashRestoreResult summary(Claim sample, Instant time, Instant began) {
@@ -130,7 +198,7 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
             message = "Restored " + restored + " and removed " + removed + "."
                     + (restored + removed == 0 ? "" : " To undo this, run it again with --as-of " + began);
         }
-        return new TrashRestoreResult(sample.cid(), "", false, List.of(), false, message, "summary");
+        return note(sample, message);
     }
 
     private <T> Cursor<TrashRestoreResult> inPages(
@@ -140,7 +208,7 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
                                 || claims.outage().isPresent()
                         ? Optional.empty()
                         : Optional.of(Cursors.nextPage(items, ClusterTrash.PAGE)));
-        return Cursors.flatMap(pages, page -> Cursor.of(page.isEmpty() ? List.of() : counted(restore.apply(page))));
+        return Cursors.flatMap(pages, page -> Cursor.of(page.isEmpty() ? List.of() : restore.apply(page)));
     }
 
     private List<TrashRestoreResult> counted(List<TrashRestoreResult> page) {
@@ -165,15 +233,20 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
         return line;
     }
 
-    private void checkComplete() {
+    private void requireNoOutage() {
         claims.outage().ifPresent(outage -> {
             throw RestoreRequest.stoppedBy(outage);
         });
+    }
+
+    private void checkComplete() {
+        requireNoOutage();
         long refused = count(RestoreRequest.REFUSE);
         if (refused > 0) {
             long all = counts.values().stream().mapToLong(Long::longValue).sum();
             throw new ClusterException(
-                    ErrorCode.NOT_FOUND, refused + " of " + ReportTexts.pins(all) + " cannot be restored");
+                    ErrorCode.NOT_FOUND,
+                    refused + " of " + ReportTexts.pins(all) + " cannot be restored" + consequence);
         }
         if (!counts.isEmpty() && scope.pins() != null && scope.cluster().lostPeers()) {
             throw new ClusterException(
