@@ -14,6 +14,7 @@
 package org.pinion.state;
 
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +22,13 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.Pin;
 import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.WriteBatch;
+import org.pinion.spi.exec.Executors;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
@@ -38,7 +41,8 @@ import org.pinion.spi.state.internal.PinFinder;
 import org.pinion.spi.state.internal.PinGroups;
 import org.pinion.spi.state.internal.PinIndexes;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedPins;
+import org.pinion.toolkit.internal.TrashStore;
 
 /**
  * The pin set over whatever datastore there is now. While there is none, calls wait for it as {@link Part#get} does.
@@ -63,18 +67,20 @@ public final class PinStateComponent
     private final Parts parts;
     private final Part<Datastore> store;
     private final Part<PinSizes> sizes;
+    private final InstantSource clock;
     private final AliasSearch aliases;
     private volatile @Nullable Opened opened;
 
-    /** The pin set of a datastore. */
-    private record Opened(Datastore store, StoredPins pins) {}
+    /** The pin set and the trash of a datastore. */
+    private record Opened(Datastore store, StoredPins pins, TrashStore trash) {}
 
     /** Opens the pin set when it is used first. */
     @Activate
-    public PinStateComponent(BundleContext context) {
+    public PinStateComponent(BundleContext context, @Reference Executors executors) {
         parts = new Parts(context);
         store = parts.of(Datastore.class);
         sizes = parts.of(PinSizes.class);
+        clock = executors.clock();
         aliases = new AliasSearch(parts);
         store.listen(() -> opened = null);
     }
@@ -87,18 +93,33 @@ public final class PinStateComponent
     }
 
     private StoredPins stored() {
-        Datastore present = store.get();
-        Opened last = opened;
-        return last != null && last.store == present ? last.pins : open(present);
+        return current().pins;
     }
 
-    private synchronized StoredPins open(Datastore present) {
+    private Opened current() {
+        Datastore present = store.get();
+        Opened last = opened;
+        return last != null && last.store == present ? last : open(present);
+    }
+
+    private synchronized Opened open(Datastore present) {
         Opened last = opened;
         if (last == null || last.store != present) {
-            last = new Opened(present, StoredPins.open(present, codec));
+            TrashStore trash = new TrashStore(present, codec);
+            last = new Opened(present, StoredPins.open(present, codec), trash);
+            FormerJournal.moveTo(trash, present, codec, (batch, pin) -> stageUnpin(trash, batch, pin));
             opened = last;
         }
-        return last.pins;
+        return last;
+    }
+
+    private void stageUnpin(TrashStore trash, WriteBatch batch, Pin pin) {
+        PinSizes known = sizes.now();
+        trash.stageUnpin(
+                batch,
+                pin,
+                clock.millis(),
+                known == null ? -1 : known.size(pin.cid()).orElse(-1));
     }
 
     @Override
@@ -184,16 +205,27 @@ public final class PinStateComponent
 
     @Override
     public void put(WriteBatch batch, Pin pin) {
-        stored().put(batch, pin);
+        put(batch, pin, codec.encode(pin));
     }
 
     @Override
     public void put(WriteBatch batch, Pin pin, byte[] encoded) {
-        stored().put(batch, pin, encoded);
+        Opened state = current();
+        state.pins.put(batch, pin, encoded);
+        state.trash.stagePin(batch, pin);
     }
 
     @Override
     public void remove(WriteBatch batch, Cid cid) {
+        Opened state = current();
+        Pin removed = state.pins.take(batch, cid);
+        if (removed != null && state.trash.isOn()) {
+            stageUnpin(state.trash, batch, removed);
+        }
+    }
+
+    @Override
+    public void removeWithoutEntry(WriteBatch batch, Cid cid) {
         stored().remove(batch, cid);
     }
 
@@ -209,7 +241,9 @@ public final class PinStateComponent
 
     @Override
     public void written() {
-        stored().written();
+        Opened state = current();
+        state.pins.written();
+        state.trash.endBatch(true);
     }
 
     @Override
@@ -219,31 +253,23 @@ public final class PinStateComponent
 
     @Override
     public void discarded() {
-        stored().discarded();
+        Opened state = current();
+        state.pins.discarded();
+        state.trash.endBatch(false);
     }
 
     @Override
     public void recordRemovals(boolean on) {
-        stored().journal().recordRemovals(on);
+        trash().switchTo(on);
     }
 
     @Override
     public boolean recordsRemovals() {
-        return stored().journal().recordsRemovals();
+        return trash().isOn();
     }
 
     @Override
-    public Optional<Pin> removedPin(Cid cid) {
-        return stored().journal().removedPin(cid);
-    }
-
-    @Override
-    public Cursor<Cid> removedCids() {
-        return stored().journal().removedCids();
-    }
-
-    @Override
-    public void forgetRemoval(WriteBatch batch, Cid cid) {
-        stored().journal().forgetRemoval(batch, cid);
+    public TrashStore trash() {
+        return current().trash;
     }
 }

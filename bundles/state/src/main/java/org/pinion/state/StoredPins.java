@@ -88,7 +88,7 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
     private final Datastore store;
     private final PinCodec codec;
     private final PinSearch search;
-    private final RemovalJournal journal;
+
     private final Map<Cid, Optional<Pin>> staged = new HashMap<>();
     private final GroupWriter groups;
     private final DerivedChanges derived = new DerivedChanges();
@@ -110,11 +110,6 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
         groups = new GroupWriter(store);
         indexed = Arrays.equals(INDEXES.get(store), THIS_INDEXES);
         search = new PinSearch(store, this, PinSearch.MAX_SORTED);
-        journal = new RemovalJournal(store, codec);
-    }
-
-    RemovalJournal journal() {
-        return journal;
     }
 
     /**
@@ -347,21 +342,28 @@ final class StoredPins implements PinState, PinStateWriter, PinIndexes, PinChang
 
     @Override
     public void remove(WriteBatch batch, Cid cid) {
+        var unused = take(batch, cid);
+    }
+
+    /** Stages a removal, and returns the pin as it was; null if there is none, or it cannot be decoded. */
+    @Nullable
+    Pin take(WriteBatch batch, Cid cid) {
         byte[] key = cid.bytes();
         Before before = before(cid, key);
         if (!before.present) {
-            return;
+            return null;
         }
         begin(batch);
         removeRows(batch, before.pin, List.of());
         batch.delete(Space.PINS, key);
-        journal.stage(batch, before.pin);
+
         if (UnpinHolds.of(store, cid) != UnpinHolds.Hold.NONE) {
             UnpinHolds.clear(batch, cid); // it belongs to an earlier removal
         }
         staged.put(cid, Optional.empty());
         groups.change(batch, cid, before.pin, null);
         stageHead(batch, ChangeLog.append(batch, stagedHead.plusPins(-1), key));
+        return before.pin;
     }
 
     @Override

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multihash;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
@@ -252,7 +253,7 @@ class StoredPinsTest {
     @Test
     void theComponentFollowsTheDatastoreThatIsThere() {
         TestServices services = new TestServices();
-        PinStateComponent component = new PinStateComponent(services.context());
+        PinStateComponent component = new PinStateComponent(services.context(), new ManualExecutors());
         services.put(Datastore.class, store);
         WriteBatch batch = new WriteBatch();
         component.put(batch, pin(1, "one", null));

@@ -92,12 +92,12 @@ class ObjectCountsTest {
     }
 
     @Test
-    void aDeletionWritesTwentyOneRows() {
+    void aDeletionWritesEighteenRows() {
         buckets.upload(1, KEY, 1);
         cluster.run(IDLE);
 
         assertThat(rowsOf(() -> buckets.open(1).remove(List.of(KEY))))
-                .allSatisfy(rows -> assertThat(rows).hasSize(21));
+                .allSatisfy(rows -> assertThat(rows).hasSize(18));
     }
 
     @Test

@@ -41,9 +41,9 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.spi.state.internal.RemovedPins;
 import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.toolkit.internal.KeptTally;
+import org.pinion.toolkit.internal.RemovedPins;
 import org.pinion.toolkit.internal.TrashAnchor;
 
 /** Reports the pins of the IPFS node that are not in the pin set, and that neither the trash nor a deferred unpin explains. Any thread. */

@@ -14,15 +14,10 @@
 package org.pinion.toolkit.internal;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import org.pinion.ipld.multiformats.Cid;
 
 /** What other features need from the trash of this peer. Any thread. */
 public interface TrashRetention {
     /** How long the trash keeps content; empty while the cluster policy, which may set that, is unknown. Never blocks. */
     Optional<Duration> knownRetention();
-
-    /** Makes the entries of these removed pins now, while their sizes are still known. Blocks on the disk. */
-    void recordRemovals(List<Cid> removed);
 }

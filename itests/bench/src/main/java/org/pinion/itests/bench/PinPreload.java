@@ -63,7 +63,7 @@ final class PinPreload {
         self = PeerId.parse(peer.id());
         TestServices services = new TestServices();
         services.put(Datastore.class, blocks.datastore());
-        PinStateComponent state = new PinStateComponent(services.context());
+        PinStateComponent state = new PinStateComponent(services.context(), new ManualExecutors());
         if (state.size() > 0) {
             throw new IllegalStateException(
                     "a load was interrupted; delete " + peer.folder().getParent());

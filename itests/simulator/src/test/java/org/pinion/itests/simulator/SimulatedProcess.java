@@ -204,7 +204,7 @@ public final class SimulatedProcess {
         register(new ProtobufPinCodec());
         register(new JsonPinText());
         register(new JsonRecordText());
-        consensus = startEngine(peer.savedEngine, register(new PinStateComponent(context)));
+        consensus = startEngine(peer.savedEngine, register(new PinStateComponent(context, executors)));
     }
 
     private SimulatedConsensus startEngine(SimulatedCluster.Mode engine, PinStateComponent state) {

@@ -32,7 +32,7 @@ import org.pinion.itests.simulator.SimulatedPeer;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedPins;
 
 /** The trash does not leave with a peer. Only C has the content, and the retention is an hour. */
 class LeavingPeersTrashTest {

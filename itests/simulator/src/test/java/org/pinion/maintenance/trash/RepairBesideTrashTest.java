@@ -46,7 +46,7 @@ class RepairBesideTrashTest {
     }
 
     @Test
-    void anEntryHasItsSizeWhicheverJobSeesTheUnpinFirst() {
+    void anEntryHasItsSizeWheneverTheSizesFollowTheUnpin() {
         cluster.section("maintenance.trash").put("retention", "24h");
         cluster.start(1).settle();
         SimulatedPeer a = cluster.peer(0);

@@ -39,7 +39,7 @@ import org.pinion.spi.access.Role;
 import org.pinion.spi.ipfsconnector.IpfsPinStatus;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedPins;
 import org.pinion.toolkit.internal.SelfService;
 
 /** A later pin of the same CID does not shorten the trash. Only C has the content, which the operator has unpinned 20 minutes ago. */

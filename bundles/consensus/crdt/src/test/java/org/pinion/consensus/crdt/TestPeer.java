@@ -33,6 +33,7 @@ import org.pinion.exec.ExecutorsComponent;
 import org.pinion.ipld.multiformats.KeyType;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
@@ -57,7 +58,7 @@ public final class TestPeer implements AutoCloseable {
     public final PeerId id;
     public final CrdtConsensus consensus;
     final TestServices services = new TestServices();
-    public final PinStateComponent pins = new PinStateComponent(services.context());
+    public final PinStateComponent pins = new PinStateComponent(services.context(), new ManualExecutors());
     final List<String> events = new ArrayList<>();
     private final MemoryNetwork network;
     private final ExecutorsComponent executors = new ExecutorsComponent();

@@ -38,6 +38,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.Multibase;
 import org.pinion.ipld.multiformats.Multihash;
 import org.pinion.ipld.multiformats.Varint;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinOptions;
@@ -56,7 +57,7 @@ public final class TestReplica {
 
     public final MemoryStore store = new MemoryStore();
     public final TestServices services = new TestServices();
-    public final PinStateComponent pins = new PinStateComponent(services.context());
+    public final PinStateComponent pins = new PinStateComponent(services.context(), new ManualExecutors());
     public final ProtobufPinCodec codec = new ProtobufPinCodec();
     public final List<PinChange> changes = new ArrayList<>();
     public Replica replica;

@@ -35,6 +35,7 @@ import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.ipld.multiformats.PrivateKey;
 import org.pinion.itests.testkit.Await;
 import org.pinion.itests.testkit.contract.ContractPeer;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.libp2p.api.Host;
 import org.pinion.libp2p.api.HostSettings;
@@ -72,7 +73,7 @@ final class TestPeer implements ContractPeer, AutoCloseable {
 
     private final ExecutorsComponent executors = new ExecutorsComponent();
     private final TestServices services = new TestServices();
-    private final PinStateComponent pins = new PinStateComponent(services.context());
+    private final PinStateComponent pins = new PinStateComponent(services.context(), new ManualExecutors());
     private final OpenDatastore store;
     private final Host host;
     private final RaftConsensus consensus;

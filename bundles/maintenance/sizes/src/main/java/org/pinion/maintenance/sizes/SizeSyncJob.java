@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.maintenance.sizes.SizeLedger.Item;
-import org.pinion.spi.ClusterException;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.consensus.PinsetListener;
@@ -41,7 +40,6 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.internal.PinChanges;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.toolkit.internal.TrashRetention;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -83,7 +81,7 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
     private final UnknownSizes unknown;
     private final MeasurementJob local;
     private final MeasurementJob roots;
-    private final Part<TrashRetention> trash;
+
     private final Job job;
 
     private final Set<Cid> completed = ConcurrentHashMap.newKeySet();
@@ -98,7 +96,7 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
         store = sources.store();
         exchange = sources.exchange();
         ledger = sources.ledger();
-        trash = parts.of(TrashRetention.class);
+
         Part<PinChanges> changes = parts.of(PinChanges.class);
         survey = new UnknownSizeSurvey(executors, parts, store);
         unknown = new UnknownSizes(executors);
@@ -197,26 +195,10 @@ final class SizeSyncJob implements PinsetListener, FigureSource {
             }
         }
         List<Item> items = pull(batch.stream().map(ledger::read).toList());
-        leaveSizesToTrash(items);
+
         ledger.write(page, items);
         taken.forEach(store::forget);
         items.forEach(item -> followUp(item, fresh.contains(item.cid())));
-    }
-
-    /** An entry of the trash takes its size from here, so it has to exist before that size is deleted. */
-    private void leaveSizesToTrash(List<Item> items) {
-        List<Cid> removed = items.stream()
-                .filter(item -> item.pin() == null && store.get(item.cid()) != null)
-                .map(Item::cid)
-                .toList();
-        TrashRetention current = trash.now();
-        if (current != null && !removed.isEmpty()) {
-            try {
-                current.recordRemovals(removed);
-            } catch (ClusterException reportedByTheTrash) {
-                // The totals must not wait for a trash that cannot write.
-            }
-        }
     }
 
     private List<Item> pull(List<Item> items) {

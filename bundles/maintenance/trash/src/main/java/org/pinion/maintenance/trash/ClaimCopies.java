@@ -27,6 +27,7 @@ import org.pinion.spi.PinType;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.internal.ContentWait;
+import org.pinion.toolkit.internal.TrashEntry;
 
 /** Finds the content of claims: in the pin set if somebody still keeps it, and otherwise in the trash. For one thread at a time; blocks. */
 record ClaimCopies(TrashScope scope, PinState state) {

@@ -14,23 +14,12 @@
 package org.pinion.maintenance.trash;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
-import org.pinion.spi.Pin;
-import org.pinion.spi.PinOptions;
-import org.pinion.spi.capacity.PinSizes;
-import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
 import org.pinion.spi.part.Part;
@@ -38,45 +27,38 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedPins;
 import org.pinion.toolkit.internal.TrashAnchor;
+import org.pinion.toolkit.internal.TrashEntry;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashRetention;
+import org.pinion.toolkit.internal.TrashStore;
 import org.pinion.toolkit.table.internal.PolicyGate;
 
-/**
- * This peer's trash: turns the journal of removed pins into entries, and tells the tracker which copies to keep. Any thread;
- * only the methods of {@link PinsetListener} never block.
- */
-final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener {
+/** This peer's trash: applies the retention to the entries that the pin set writes, and tells the tracker which copies to keep. Any thread. */
+final class LocalTrash implements UnpinRetention, TrashRetention {
     static final int BATCH = 512;
-
-    /** Beyond this many changes, the journal is scanned instead. */
-    private static final int MAX_CHANGES = 65_536;
 
     private final PeerId self;
     private final Executors executors;
     private final Part<Datastore> datastore;
     private final Part<PinState> state;
     private final Part<PinCodec> codec;
-    private final Part<PinSizes> sizes;
-    private final Runnable changed;
+
     private final PolicyGate policy;
-    private final BlockingQueue<Cid> changes = new LinkedBlockingQueue<>(MAX_CHANGES);
-    private volatile boolean changesMissed = true;
+
     private volatile Duration retention = Duration.ZERO;
     private volatile @Nullable TrashStore opened;
+    private boolean isClosed;
 
-    /** {@code changed} is called when {@link #update} has work; it must not block. */
-    LocalTrash(PeerId self, Executors executors, Parts parts, PolicyGate policy, Runnable changed) {
+    LocalTrash(PeerId self, Executors executors, Parts parts, PolicyGate policy) {
         this.self = self;
         this.policy = policy;
         this.executors = executors;
-        this.changed = changed;
+
         datastore = parts.of(Datastore.class);
         state = parts.of(PinState.class);
         codec = parts.of(PinCodec.class);
-        sizes = parts.of(PinSizes.class);
     }
 
     /** How long entries are kept; zero if the trash is off. */
@@ -87,13 +69,6 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
     @Override
     public Optional<Duration> knownRetention() {
         return isRetentionKnown() ? Optional.of(retention) : Optional.empty();
-    }
-
-    @Override
-    public void recordRemovals(List<Cid> removed) {
-        if (!retention.isZero()) {
-            update(removed);
-        }
     }
 
     void retention(Duration changedRetention) {
@@ -154,141 +129,41 @@ final class LocalTrash implements UnpinRetention, TrashRetention, PinsetListener
         if (retention.isZero() && isRetentionKnown()) {
             return false;
         }
-        Datastore store = datastore.now();
         PinState pins = state.now();
-        if (store == null || pins == null) {
+        if (datastore.now() == null || pins == null) {
             return true; // the tracker asks again when they are back
         }
-        // A removal moves from the journal to the entries, so the journal is read first.
-        return (pins instanceof RemovedPins journal && journal.removedPin(cid).isPresent())
-                || TrashStore.contains(store, cid)
+        return (pins instanceof RemovedPins removed && removed.trash().contains(cid))
                 || TrashAnchor.rootOf(cid).filter(this::retains).isPresent();
     }
 
-    @Override
-    public void pinned(Pin pin) {
-
-        if (size() > 0 && changes.offer(pin.cid())) {
-            changed.run();
-        }
-    }
-
-    @Override
-    public void unpinned(Pin pin) {
-        if (!retention.isZero()) {
-            if (!changes.offer(pin.cid())) {
-                changesMissed = true;
-            }
-            changed.run();
-        }
-    }
-
-    /** The entries, without looking for new removals. */
+    /** The entries, which age from the first call on. */
     synchronized TrashStore store() {
-        Datastore current = datastore.get();
-        TrashStore store = opened;
-        if (store == null || !store.isIn(current)) {
-            store = new TrashStore(current, codec.get(), executors::nanoTime);
+        if (!(state.get() instanceof RemovedPins pins)) {
+            throw new ClusterException(ErrorCode.NOT_SUPPORTED, "the component that stores the pin set keeps no trash");
+        }
+        TrashStore store = pins.trash();
+        if (!store.equals(opened) && !isClosed) {
+            store.startClock(self, executors::nanoTime);
             opened = store;
-            changesMissed = true;
         }
         return store;
     }
 
-    /** Applies the setting to the journal, and the changes of the pin set to the entries. */
-    synchronized TrashStore update() {
-        TrashStore store = store();
-        if (!(state.get() instanceof RemovedPins journal)) {
-            changes.clear();
-            if (retention.isZero()) {
-                return store;
-            }
-            throw new ClusterException(
-                    ErrorCode.NOT_SUPPORTED, "the component that stores the pin set keeps no journal of removed pins");
-        }
-        try {
-            journal.recordRemovals(journal.recordsRemovals() || !retention.isZero());
-            for (int left = changes.size(); left > 0; left -= BATCH) {
-                Set<Cid> batch = new HashSet<>();
-                changes.drainTo(batch, BATCH);
-                apply(store, journal, batch);
-            }
-            if (changesMissed || retention.isZero()) {
-                changesMissed = false;
-                scan(journal, batch -> apply(store, journal, batch));
-            }
-            // Switching the journal off empties it, so its removals became entries first and their copies are released.
-            if (isRetentionKnown()) {
-                journal.recordRemovals(!retention.isZero());
-            }
-        } catch (RuntimeException e) {
-            changesMissed = true;
-            throw e;
-        }
-        return store;
+    boolean isEmpty() {
+        return !(state.get() instanceof RemovedPins) || store().oldest(1).isEmpty();
     }
 
-    /** As {@link #update()}, and also for those of these CIDs whose removal is readable but has not been notified yet. */
-    synchronized TrashStore update(List<Cid> asked) {
-        if (state.get() instanceof RemovedPins journal) {
-            for (Cid cid : asked) {
-                if (journal.removedPin(cid).isPresent() && !changes.offer(cid)) {
-                    changesMissed = true;
-                }
-            }
-        }
-        return update();
+    /** Stops the entries from aging while nobody can restore them. */
+    synchronized void close() {
+        isClosed = true;
+        Optional.ofNullable(opened).ifPresent(TrashStore::stopClock);
     }
 
-    /** Deletes a batch of removals that could not become entries, and returns their pins. */
-    synchronized List<Pin> discardRemovals() {
-        List<Pin> pins = new ArrayList<>();
-        if (changesMissed && state.get() instanceof RemovedPins journal) {
-            List<Cid> cids = journal.removedCids().take(BATCH);
-            cids.forEach(cid -> pins.add(journal.removedPin(cid)
-                    .orElseGet(() -> Pin.of(cid, PinOptions.builder().build()))));
-            store().discard(journal, cids);
+    /** Has the pin set follow the setting. Until the policy is known, it may begin to keep unpins, but does not stop. */
+    void applySetting() {
+        if (!retention.isZero() || (isRetentionKnown() && state.get() instanceof RemovedPins)) {
+            store().switchTo(!retention.isZero());
         }
-        return pins;
-    }
-
-    private static void scan(RemovedPins journal, Consumer<Set<Cid>> batches) {
-        if (!journal.recordsRemovals()) {
-            return;
-        }
-        Set<Cid> batch = new HashSet<>();
-        journal.removedCids().forEach(cid -> {
-            batch.add(cid);
-            if (batch.size() == BATCH) {
-                batches.accept(batch);
-                batch.clear();
-            }
-        });
-        batches.accept(batch);
-    }
-
-    private void apply(TrashStore store, RemovedPins journal, Set<Cid> cids) {
-        PinSizes known = sizes.now();
-        store.adopt(
-                journal,
-                cids,
-                executors.clock().millis(),
-                cid -> known == null ? -1 : known.size(cid).orElse(-1));
-        // A second write: an unpin that happens meanwhile is safe in the journal, which this one does not touch.
-        PinState pins = state.get();
-        List<TrashEntry> pinnedAgain = new ArrayList<>();
-        for (Cid cid : cids) {
-            TrashEntry entry = store.get(cid);
-            if (entry != null
-                    && pins.get(cid).filter(live -> takesOver(live, entry)).isPresent()) {
-                pinnedAgain.add(entry);
-            }
-        }
-        store.remove(pinnedAgain);
-    }
-
-    /** This peer's copy stays in the trash beside a pin on other peers, which may have a shorter retention or no trash. */
-    private boolean takesOver(Pin live, TrashEntry entry) {
-        return entry.yieldsTo(live) && (!live.isRemote(self) || entry.pin().isRemote(self));
     }
 }

@@ -32,6 +32,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.TrashAnchor;
+import org.pinion.toolkit.internal.TrashEntry;
 import org.pinion.toolkit.internal.UnpinnedBlocks;
 
 /** Asks this peer's IPFS node about the copies in the trash. Any thread; blocks. */

@@ -29,6 +29,7 @@ import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.state.internal.PinText;
+import org.pinion.toolkit.internal.TrashEntry;
 import org.pinion.toolkit.text.ReportTexts;
 
 /**

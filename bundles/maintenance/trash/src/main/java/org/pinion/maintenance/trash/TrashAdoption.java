@@ -35,6 +35,7 @@ import org.pinion.spi.pintracker.PinErrors;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.internal.UnpinnedCopies;
 import org.pinion.toolkit.internal.TrashAnchor;
+import org.pinion.toolkit.internal.TrashEntry;
 import org.pinion.toolkit.internal.TrashProtocol;
 
 /** Takes the entries of a leaving peer into this peer's trash, and fetches their copies. The sender asks until all have arrived. Any thread; blocks. */
@@ -94,7 +95,7 @@ final class TrashAdoption {
             }
         }
         // The entry comes first, so that a copy whose fetch outlives this process still expires.
-        trash.update(List.copyOf(entries.keySet())).put(entries.values());
+        trash.store().put(entries.values());
         changed.run();
         Waits.pause(
                 WAIT,

@@ -64,7 +64,7 @@ public final class TrashComponent {
         parts = new Parts(context);
         NodeCopies copies = new NodeCopies(parts);
         PolicyGate policy = new PolicyGate("maintenance.trash", parts);
-        trash = new LocalTrash(secrets.peerId(), executors, parts, policy, this::pinsetChanged);
+        trash = new LocalTrash(secrets.peerId(), executors, parts, policy);
         releases = new TrashReleaseJob(executors, parts, trash, copies);
         jobs = new TrashJobs(executors, parts, trash, releases);
         endpoints = new TrashEndpoints(executors, parts, copies);
@@ -98,14 +98,10 @@ public final class TrashComponent {
     private void read(Map<String, Object> section) {
         Duration retention = SectionValues.of(section).duration("retention");
         if (!retention.isZero()) {
-            // This comes first, so that the journal gets no removal that the listener misses.
+            // This comes first, so that the listener misses no removal.
             jobs.listen();
         }
         trash.retention(retention);
-    }
-
-    private void pinsetChanged() {
-        jobs.changed();
     }
 
     private List<Figure> figures() {
@@ -129,5 +125,6 @@ public final class TrashComponent {
 
         parts.close();
         releases.close();
+        trash.close();
     }
 }

@@ -32,6 +32,7 @@ import org.pinion.spi.placement.Placement;
 import org.pinion.spi.placement.PlacementView;
 import org.pinion.spi.query.PeerNames;
 import org.pinion.spi.state.internal.PinGroups;
+import org.pinion.toolkit.internal.TrashEntry;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.query.PeerOutcome;
 import org.pinion.toolkit.query.Queries;
@@ -117,7 +118,7 @@ final class TrashHandOver {
     }
 
     private List<TrashEntry> page(TrashProtocol.HandOver request) {
-        return trash.update()
+        return trash.store()
                 .list(request.after())
                 .filter(entry -> !trash.isLive(entry))
                 .take(PAGE);

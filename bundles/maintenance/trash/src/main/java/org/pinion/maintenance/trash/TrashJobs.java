@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.pinion.spi.Pin;
 import org.pinion.spi.consensus.PinsetListener;
 import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.exec.Executors;
@@ -29,6 +30,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.spi.state.internal.PinState;
+import org.pinion.toolkit.internal.TrashStore;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -36,10 +38,8 @@ import org.pinion.toolkit.job.Next;
 import org.pinion.toolkit.job.internal.DormantListener;
 import org.pinion.toolkit.text.ReportTexts;
 
-/** The jobs of the trash: one records unpins, and one expires entries. Any thread. */
-final class TrashJobs implements ProblemSource {
-    /** Collects the changes of the pin set into one write. */
-    static final Duration BATCH_DELAY = Duration.ofMillis(20);
+/** The jobs of the trash: one applies its setting, and one expires entries. Any thread. */
+final class TrashJobs implements ProblemSource, PinsetListener {
 
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
@@ -47,7 +47,7 @@ final class TrashJobs implements ProblemSource {
     private final LocalTrash trash;
     private final TrashReleaseJob releases;
 
-    private final Job recording;
+    private final Job setting;
     private final Job expiry;
     private final LastingProblem stuck;
     private final DormantListener<PinsetListener> listener;
@@ -58,16 +58,15 @@ final class TrashJobs implements ProblemSource {
         this.releases = releases;
 
         Part<?>[] needed = {parts.of(Datastore.class), parts.of(PinState.class), parts.of(PinCodec.class)};
-        recording = Job.define("trash.recording", JobScope.EVERY_PEER, parts, executors)
+        setting = Job.define("trash.setting", JobScope.EVERY_PEER, parts, executors)
                 .needs(needed)
-                .debounce(BATCH_DELAY)
-                .build(run -> record());
+                .build(run -> applySetting());
         expiry = Job.define("trash.expiry", JobScope.EVERY_PEER, parts, executors)
                 .needs(needed)
                 .pausable()
                 .buildAsync(this::expire);
         stuck = new LastingProblem("trash-stuck", INTERVAL.multipliedBy(4), executors);
-        listener = new DormantListener<>(parts, PinsetListener.class, trash, () -> used);
+        listener = new DormantListener<>(parts, PinsetListener.class, this, () -> used);
     }
 
     /** Follows the pin set from now on, because the trash is being switched on or has entries. */
@@ -78,38 +77,48 @@ final class TrashJobs implements ProblemSource {
 
     /** Applies changed settings. */
     void reconfigure() {
-        recording.retryNow();
+        setting.retryNow();
         expiry.retryNow();
     }
 
-    /** Records the changes of the pin set soon. */
+    /** Notes that the trash has a new entry. Never blocks. */
     void changed() {
-        recording.wake();
+        expiry.wakeAfter(Collections.min(List.of(trash.retention(), INTERVAL)));
+    }
+
+    @Override
+    public void pinned(Pin pin) {
+        // The pin set itself ends the entry that a pin takes over.
+    }
+
+    @Override
+    public void unpinned(Pin pin) {
+        changed();
     }
 
     @Override
     public List<Problem> problems() {
         List<Problem> problems = new ArrayList<>(releases.problems());
-        problems.addAll(stuck.look(recording
-                .failure()
+        problems.addAll(stuck.look(setting.failure()
                 .or(expiry::failure)
-                .map(cause -> "the trash cannot record or release unpinned content, which keeps using space: " + cause
-                        + "; it is retried every " + INTERVAL.toSeconds() + " s")
+                .map(cause ->
+                        "the trash cannot be switched on or off, or cannot release unpinned content, which keeps using space: "
+                                + cause + "; it is retried every " + INTERVAL.toSeconds() + " s")
                 .orElse(null)));
         return problems;
     }
 
-    private Next record() {
-        TrashStore store = trash.update();
-        if (store.size() > 0) {
+    private Next applySetting() {
+        trash.applySetting();
+        if (!trash.isEmpty()) {
             listen();
-            expiry.wakeAfter(Collections.min(List.of(trash.retention(), INTERVAL)));
+            changed();
         }
         return Next.IDLE;
     }
 
     private CompletionStage<Next> expire(JobRun run) {
-        if (trash.store().size() == 0 || !trash.isRetentionKnown()) {
+        if (trash.isEmpty() || !trash.isRetentionKnown()) {
             return CompletableFuture.completedStage(Next.IDLE);
         }
         return releases.expire()

@@ -15,21 +15,25 @@ package org.pinion.maintenance.trash;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pinion.common.Cursors;
 import org.pinion.common.Waits;
 import org.pinion.ipld.multiformats.Cid;
-import org.pinion.spi.ClusterException;
-import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.ClaimHistory;
+import org.pinion.toolkit.internal.TrashEntry;
 import org.pinion.toolkit.internal.TrashProtocol;
+import org.pinion.toolkit.internal.TrashStore;
 import org.pinion.toolkit.query.Queries;
 
 /** Answers the queries of {@link TrashProtocol} from this peer's trash. */
@@ -39,6 +43,9 @@ final class TrashQueries {
 
     /** A response has at most 1 MiB. */
     private static final int LOOKUP_BYTES = 256 << 10;
+
+    /** The most matches of a filter that are sorted in memory. */
+    private static final int MAX_SORTED = 10_000;
 
     private final InstantSource clock;
     private final LocalTrash trash;
@@ -71,11 +78,10 @@ final class TrashQueries {
         long offset = request.now() - clock.millis();
         TrashFilter filter = TrashFilter.of(request, offset);
         long limit = Math.min(request.limit(), MAX_FOUND);
-        TrashStore store = trash.update();
         List<TrashEntry> found = new ArrayList<>();
         boolean more = false;
         try (Cursor<TrashEntry> all =
-                request.latest() ? store.latest(filter) : store.candidates(filter, request.after())) {
+                request.latest() ? entries(unpins(filter)) : candidates(filter, request.after())) {
             for (TrashEntry entry = all.next(); entry != null; entry = all.next()) {
                 if (!entry.isWhole() || !filter.matches(entry.pin(), entry.unpinnedMillis()) || trash.isLive(entry)) {
                     continue;
@@ -94,9 +100,36 @@ final class TrashQueries {
                 more);
     }
 
+    /** The entries behind a CID in the order of their CIDs. Some of those that do not match a filter may be left out. */
+    private Cursor<TrashEntry> candidates(TrashFilter filter, @Nullable Cid after) {
+        if (filter.limitsTime()) {
+            List<TrashProtocol.Match> few = unpins(filter).take(MAX_SORTED);
+            if (few.size() < MAX_SORTED) {
+                return entries(Cursor.of(few.stream()
+                        .filter(unpin -> after == null || unpin.cid().compareTo(after) > 0)
+                        .sorted(Comparator.comparing(TrashProtocol.Match::cid))
+                        .toList()));
+            }
+        }
+        return trash.store().list(after);
+    }
+
+    private Cursor<TrashProtocol.Match> unpins(TrashFilter filter) {
+        return trash.store()
+                .unpins(filter.wholeName() ? filter.name() : "", filter.sinceMillis(), filter.untilMillis());
+    }
+
+    private Cursor<TrashEntry> entries(Cursor<TrashProtocol.Match> unpins) {
+        TrashStore store = trash.store();
+        return Cursors.present(
+                unpins,
+                unpin -> Optional.ofNullable(store.get(unpin.cid()))
+                        .filter(entry -> entry.unpinnedMillis() == unpin.unpinned()));
+    }
+
     private TrashProtocol.Entries lookup(TrashProtocol.Lookup request) {
         long now = request.now();
-        TrashStore store = trash.update(request.cids());
+        TrashStore store = trash.store();
         List<TrashProtocol.Entry> entries = new ArrayList<>();
         long bytes = 0;
         int done = 0;
@@ -118,15 +151,7 @@ final class TrashQueries {
     private TrashProtocol.Keepers keepers(List<Cid> cids) {
         // Content passes from the pin set to the trash and then to the garbage, so it is looked for in that order.
         Set<Cid> behind = cids.stream().filter(trash::isPinned).collect(Collectors.toCollection(HashSet::new));
-        try {
-            TrashStore store = trash.update(cids);
-            cids.stream().filter(cid -> store.get(cid) != null).forEach(behind::add);
-        } catch (ClusterException e) {
-            // On a full disk, the node's pins still show what is kept.
-            if (e.code() != ErrorCode.STORAGE) {
-                throw e;
-            }
-        }
+        cids.stream().filter(trash.store()::contains).forEach(behind::add);
         Map<Cid, String> kept = copies.keepers(cids);
         List<TrashProtocol.Keeper> keepers = new ArrayList<>();
         for (Cid cid : cids) {

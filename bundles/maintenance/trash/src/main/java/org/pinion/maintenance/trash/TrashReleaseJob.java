@@ -46,8 +46,10 @@ import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.PinTracker;
 import org.pinion.spi.pintracker.internal.UnpinnedCopies;
 import org.pinion.toolkit.internal.TrashAnchor;
+import org.pinion.toolkit.internal.TrashEntry;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.internal.TrashProtocol.Released;
+import org.pinion.toolkit.internal.TrashStore;
 import org.pinion.toolkit.job.Job;
 import org.pinion.toolkit.job.JobRun;
 import org.pinion.toolkit.job.JobScope;
@@ -133,7 +135,7 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
 
     @Override
     public boolean release(long bytes) {
-        return !isOffAndEmpty()
+        return !trash.isEmpty()
                 && Waits.awaitOrCancel(makeRoom(new AtomicLong(bytes)), MAX_WAIT, "releasing trash")
                                 .copies()
                         > 0;
@@ -164,10 +166,9 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
 
     @Override
     public Cursor<Cid> roots() {
-        if (isOffAndEmpty()) {
+        if (trash.isEmpty()) {
             return Cursor.empty();
         }
-        updated();
         return trash.store()
                 .list(null)
                 .filter(entry -> !trash.isLive(entry))
@@ -177,11 +178,7 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
 
     @Override
     public boolean isReclaimable(Cid root) {
-        return trash.store().get(TrashAnchor.rootOf(root).orElse(root)) != null && !trash.isPinned(root);
-    }
-
-    private boolean isOffAndEmpty() {
-        return trash.retention().isZero() && trash.store().size() == 0;
+        return trash.store().contains(TrashAnchor.rootOf(root).orElse(root)) && !trash.isPinned(root);
     }
 
     /** Releases the entries whose retention has ended. */
@@ -194,52 +191,33 @@ final class TrashReleaseJob implements ReclaimableContent, AutoCloseable {
 
     /** Releases the oldest entries while bytes are needed, and subtracts the sizes of their copies. */
     private CompletableFuture<Released> makeRoom(AtomicLong needed) {
-        return start(Reason.SPACE, () -> {
-            boolean complete = updated();
-            List<Pin> pins = removeOldest(entry -> {
-                boolean wanted = needed.get() > 0;
-                if (wanted && !trash.isLive(entry)) {
-                    needed.addAndGet(-copies.bytesHeld(entry));
-                }
-                return wanted;
-            });
-            return pins.isEmpty() && needed.get() > 0 && !complete ? trash.discardRemovals() : pins;
-        });
+        return start(
+                Reason.SPACE,
+                () -> removeOldest(entry -> {
+                    boolean wanted = needed.get() > 0;
+                    if (wanted && !trash.isLive(entry)) {
+                        needed.addAndGet(-copies.bytesHeld(entry));
+                    }
+                    return wanted;
+                }));
     }
 
     /** Releases everything that was unpinned before this call. */
     CompletableFuture<Released> empty() {
-        boolean complete = updated();
         long limit = trash.store().uptimeMillis();
-        return start(Reason.EMPTIED, () -> {
-            List<Pin> pins = removeOldest(entry -> entry.uptimeMillis() <= limit);
-            return pins.isEmpty() && !complete ? trash.discardRemovals() : pins;
-        });
+        return start(Reason.EMPTIED, () -> removeOldest(entry -> entry.uptimeMillis() <= limit));
     }
 
     /** Releases the entries of a few CIDs. */
     CompletableFuture<Released> empty(List<Cid> cids) {
         return start(Reason.EMPTIED, () -> {
-            TrashStore store = trash.update();
+            TrashStore store = trash.store();
             return store.remove(cids.stream()
                     .distinct()
                     .map(store::get)
                     .filter(Objects::nonNull)
                     .toList());
         });
-    }
-
-    /** Returns false if the disk is too full to turn the latest removals into entries. */
-    private boolean updated() {
-        try {
-            trash.update();
-            return true;
-        } catch (ClusterException e) {
-            if (e.code() != ErrorCode.STORAGE) {
-                throw e;
-            }
-            return false;
-        }
     }
 
     private List<Pin> removeOldest(Predicate<TrashEntry> wanted) {

@@ -22,6 +22,7 @@ import org.pinion.spi.ipfsconnector.IpfsConnector;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.toolkit.internal.KeptTally;
+import org.pinion.toolkit.internal.TrashStore;
 
 /** Reports the entries of the trash of which this peer has a copy. Any thread. */
 final class TrashedBytesSource implements KeptBytesSource {
@@ -39,7 +40,7 @@ final class TrashedBytesSource implements KeptBytesSource {
 
     @Override
     public List<KeptBytes> kept() {
-        TrashStore store = trash.update();
+        TrashStore store = trash.store();
         KeptTally tally = new KeptTally("pin", executors::nanoTime);
         AtomicLong newestUptimeMillis = new AtomicLong();
         tally.scan(store.list(null), entry -> {

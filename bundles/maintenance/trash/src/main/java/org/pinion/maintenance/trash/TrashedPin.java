@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
+import org.pinion.toolkit.internal.TrashEntry;
 
 /**
  * What the peers together know of a removed pin. The times are in milliseconds since the epoch.

@@ -24,6 +24,7 @@ import static org.pinion.itests.testkit.fakes.TrackerFakes.everywhere;
 import static org.pinion.itests.testkit.fakes.TrackerFakes.on;
 import static org.pinion.maintenance.trash.TrashPeer.RETENTION;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.pinion.common.ByteArrays;
 import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.Pin;
@@ -41,6 +43,9 @@ import org.pinion.spi.capacity.PinSizes;
 import org.pinion.spi.capacity.ReclaimableContent;
 import org.pinion.spi.config.internal.PolicySettings;
 import org.pinion.spi.consensus.PinsetListener;
+import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.datastore.Space;
+import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.events.Event;
 import org.pinion.spi.events.EventLog;
 import org.pinion.spi.health.Problem;
@@ -50,6 +55,9 @@ import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.state.internal.UnpinHolds;
 import org.pinion.state.JsonOfflineState;
+import org.pinion.state.PinStateComponent;
+import org.pinion.toolkit.internal.TrashEntry;
+import org.pinion.toolkit.internal.TrashStore;
 
 /** When a peer's IPFS node keeps unpinned content, and when it stops doing so. */
 class LocalTrashTest {
@@ -112,7 +120,7 @@ class LocalTrashTest {
 
         trash(2);
         assertThat(peer.held()).isEmpty();
-        assertThat(peer.state.removedPin(cid(2))).isEmpty();
+        assertThat(peer.state.trash().contains(cid(2))).isFalse();
         assertThat(peer.figure("pinion_trash_pins")).isZero();
     }
 
@@ -139,6 +147,90 @@ class LocalTrashTest {
 
         peer.emptyTrash();
         assertThat(peer.held()).containsExactly(1, 2);
+    }
+
+    @Test
+    void theBatchThatChangesAPinChangesItsEntry() {
+        peer.pin(everywhere(1));
+        peer.state.remove(new WriteBatch(), cid(1));
+        peer.state.discarded();
+        assertThat(peer.figure("pinion_trash_pins")).isZero();
+
+        peer.write(batch -> peer.state.remove(batch, cid(1)));
+        assertThat(peer.state.trash().contains(cid(1))).isTrue();
+        assertThat(peer.figure("pinion_trash_pins")).isOne();
+
+        peer.write(batch -> peer.state.put(batch, everywhere(1)));
+        assertThat(peer.state.trash().contains(cid(1))).isFalse();
+        assertThat(peer.figure("pinion_trash_pins")).isZero();
+    }
+
+    @Test
+    void anExpiryDuringTheBatchOfAnotherUnpinLeavesThatItsWholeRetention() {
+        trash(1);
+        time.advance(RETENTION.minus(MINUTE));
+
+        peer.write(batch -> {
+            peer.state.put(batch, everywhere(1));
+            peer.state.remove(batch, cid(1));
+            time.advance(MINUTE.multipliedBy(2));
+        });
+
+        time.advance(RETENTION.minus(MINUTE.multipliedBy(3)));
+        assertThat(peer.held()).containsExactly(1);
+        assertThat(peer.figure("pinion_trash_pins")).isOne();
+        time.advance(MINUTE.multipliedBy(2));
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void anEntryWhoseBatchIsWrittenAfterTheLastExpiryExpiresToo() {
+        trash(1);
+        time.advance(RETENTION.minus(MINUTE));
+        peer.pin(everywhere(2));
+
+        peer.write(batch -> {
+            peer.state.remove(batch, cid(2));
+            time.advance(MINUTE.multipliedBy(2));
+        });
+        peer.service(PinsetListener.class).unpinned(everywhere(2));
+
+        assertThat(peer.held()).containsExactly(2);
+        time.advance(RETENTION);
+        assertThat(peer.held()).isEmpty();
+    }
+
+    @Test
+    void theJournalOfAnEarlierReleaseBecomesEntries() {
+        WriteBatch batch = new WriteBatch();
+        for (int number : List.of(1, 2)) {
+            batch.put(
+                    Space.META,
+                    ByteArrays.concat(
+                            "state/removed/".getBytes(StandardCharsets.US_ASCII),
+                            cid(number).bytes()),
+                    peer.codec.encode(everywhere(number)));
+        }
+        UnpinHolds.keep(batch, cid(2));
+        peer.world.store.write(batch, Datastore.Durability.SYNC);
+
+        for (int start = 0; start < 2; start++) {
+            TrashStore entries = new PinStateComponent(peer.world.services.context(), time).trash();
+            assertThat(entries.list(null).take(3)).extracting(TrashEntry::pin).containsExactly(everywhere(1));
+            assertThat(entries.size()).isOne();
+        }
+    }
+
+    @Test
+    void anUnpinThatTheTrackerSeesOnlyAfterTheNextPinLeavesTheCopy() {
+        peer.pin(everywhere(1));
+        peer.write(batch -> peer.state.remove(batch, cid(1)));
+        peer.write(batch -> peer.state.put(batch, everywhere(1)));
+
+        peer.tracker.unpinned(everywhere(1));
+        time.advance(Duration.ofMillis(100));
+
+        assertThat(peer.held()).containsExactly(1);
     }
 
     @Test
@@ -248,7 +340,7 @@ class LocalTrashTest {
     void aReplacedPinSetIsNoUnpin() {
         peer.pin(everywhere(1));
         peer.write(batch -> {
-            peer.state.remove(batch, cid(1));
+            peer.state.removeWithoutEntry(batch, cid(1));
             UnpinHolds.keep(batch, cid(1));
         });
         peer.trash.close();
@@ -304,6 +396,7 @@ class LocalTrashTest {
         peer.pin(everywhere(2));
         peer.diskFull = true;
         peer.unpin(everywhere(2));
+        time.advance(MINUTE);
         ProblemSource problems = peer.service(ProblemSource.class);
         assertThat(problems.problems()).isEmpty();
         time.advance(MINUTE.multipliedBy(3));
@@ -355,23 +448,9 @@ class LocalTrashTest {
         ProblemSource problems = peer.service(ProblemSource.class);
         assertThat(problems.problems()).extracting(Problem::code).containsExactly("trash-displaced");
         time.advance(RETENTION.plus(MINUTE));
-        assertThat(events).singleElement().asString().contains("removed 2 pins", "because a repair needs the space");
+        assertThat(events).singleElement().asString().contains("removed 1 pin", "because a repair needs the space");
         time.advance(Duration.ofDays(1));
         assertThat(problems.problems()).isEmpty();
-    }
-
-    @Test
-    void onAFullDiskTheUnrecordedRemovalsGiveWayLast() {
-        trash(1);
-        peer.pin(everywhere(2));
-        peer.diskFull = true;
-        peer.unpin(everywhere(2));
-        ReclaimableContent content = peer.service(ReclaimableContent.class);
-
-        content.release(TrashPeer.COPY_BYTES);
-        assertThat(peer.held()).containsExactly(2);
-        content.release(1);
-        assertThat(peer.held()).isEmpty();
     }
 
     @Test

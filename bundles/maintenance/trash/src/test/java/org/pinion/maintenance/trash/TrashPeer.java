@@ -55,7 +55,7 @@ final class TrashPeer {
     static final int COPY_BYTES = 100;
 
     final TrackerWorld world = new TrackerWorld();
-    final PinStateComponent state = new PinStateComponent(world.services.context());
+    final PinStateComponent state = new PinStateComponent(world.services.context(), world.executors);
     final ProtobufPinCodec codec = new ProtobufPinCodec();
     StatelessTracker tracker;
     TrashComponent trash;
@@ -173,7 +173,7 @@ final class TrashPeer {
             change.accept(tracker);
         }
         Optional.ofNullable(world.services.part(PinsetListener.class).now()).ifPresent(change);
-        world.executors.advance(TrashJobs.BATCH_DELAY);
+        world.executors.advance(Duration.ofMillis(20));
     }
 
     /** The numbers of the CIDs that the IPFS node has pinned. */

@@ -57,8 +57,9 @@ class TrashReleaseJobTest {
             return batches.get(batches.size() - 1);
         })));
         Parts parts = new Parts(peer.world.services.context());
-        trash = new LocalTrash(TrackerFakes.peer(0), time, parts, new PolicyGate("maintenance.trash", parts), () -> {});
+        trash = new LocalTrash(TrackerFakes.peer(0), time, parts, new PolicyGate("maintenance.trash", parts));
         trash.retention(TrashPeer.RETENTION);
+        trash.applySetting();
         job = new TrashReleaseJob(time, parts, trash, new NodeCopies(parts));
     }
 
@@ -73,7 +74,6 @@ class TrashReleaseJobTest {
         CompletableFuture<Released> emptied = job.empty();
         time.advance(Duration.ofSeconds(1));
         unpin(2);
-        trash.update(List.of(cid(2)));
 
         batches.get(0).complete(1);
 

@@ -245,9 +245,13 @@ final class TrackerEngine {
         return retention;
     }
 
-    /** Whether the copy of a CID that is not in the pin set stays pinned for now. */
+    /** Whether the copy of a CID that has left the pin set stays pinned for now. */
     boolean keepsUnpinned(Cid cid) {
+        // A later pin ends the entry in the trash in its own batch, perhaps before the tracker has seen the removal.
         return gate.keeps(cid)
+                || Optional.ofNullable(state.now())
+                        .filter(pins -> pins.contains(cid))
+                        .isPresent()
                 || TrashAnchor.rootOf(cid).filter(this::awaitsRecursivePin).isPresent();
     }
 

@@ -105,7 +105,7 @@ async function run(label, {method, path, query, done, failedPeers, refused}) {
     }
   } catch (error) {
     // The console has no equivalent of the command's flag.
-    const withoutFlag = (/** @type {string} */ message) => message.replace(/; --force .*/, '');
+    const withoutFlag = (/** @type {string} */ message) => message.replace(/; --(force|partial) .*/, '');
     const failures = refused?.(items) ?? [];
     if (failures.length > 0) {
       showFailures(sentence(error.message), failures.map(({name, message}) => ({name, message: withoutFlag(message)})));

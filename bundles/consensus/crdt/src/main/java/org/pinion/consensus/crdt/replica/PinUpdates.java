@@ -32,6 +32,7 @@ import org.pinion.spi.state.PinStateWriter;
 import org.pinion.spi.state.internal.PinCodec;
 import org.pinion.spi.state.internal.PinState;
 import org.pinion.spi.state.internal.UnpinHolds;
+import org.pinion.toolkit.internal.RemovedPins;
 import org.pinion.toolkit.internal.RemovedSharedPins;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,6 +125,7 @@ final class PinUpdates {
             read = codec.decode(value);
         } catch (IllegalArgumentException e) {
             LOG.warn("left {} out of the pin set: {}", cid, e.getMessage());
+            RemovedPins.removeWithoutEntry(writer, batch, cid);
             unpin(batch, key, changes);
             UnpinHolds.keep(batch, cid); // Nobody unpinned it, so its content stays.
             return;

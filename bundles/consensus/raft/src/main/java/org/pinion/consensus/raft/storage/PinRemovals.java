@@ -22,6 +22,7 @@ import org.pinion.spi.datastore.Purpose;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.state.internal.UnpinHolds;
+import org.pinion.toolkit.internal.RemovedPins;
 
 /** Stages removals from the pin set together with what they mean for the IPFS node; see {@link UnpinHolds}. */
 public record PinRemovals(PinStorage storage, UnpinHolds.Hold hold) {
@@ -35,15 +36,17 @@ public record PinRemovals(PinStorage storage, UnpinHolds.Hold hold) {
 
     /** Stages the removal of a pin, and adds it to {@code changes} if listeners are to be notified now. */
     public void stage(WriteBatch batch, Pin pin, List<PinChange> changes) {
-        storage.writer().remove(batch, pin.cid());
+        if (hold == UnpinHolds.Hold.KEPT) {
+            RemovedPins.removeWithoutEntry(storage.writer(), batch, pin.cid());
+            UnpinHolds.keep(batch, pin.cid());
+        } else {
+            storage.writer().remove(batch, pin.cid());
+        }
         if (hold == UnpinHolds.Hold.DEFERRED) {
             UnpinHolds.defer(batch, pin, storage.codec());
-            return;
+        } else {
+            changes.add(new PinChange(pin, false));
         }
-        if (hold == UnpinHolds.Hold.KEPT) {
-            UnpinHolds.keep(batch, pin.cid());
-        }
-        changes.add(new PinChange(pin, false));
     }
 
     /** Removes all pins, page by page; {@code write} writes each batch and reports that to the pin set's writer. */

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.pinion.itests.testkit.fakes.ManualExecutors;
 import org.pinion.itests.testkit.fakes.TestServices;
 import org.pinion.itests.testkit.fakes.TrackerFakes;
 import org.pinion.spi.datastore.Datastore;
@@ -37,7 +38,7 @@ class PinRemovalsTest {
         Datastore store = new TrackerFakes.Store();
         TestServices services = new TestServices();
         services.put(Datastore.class, store);
-        PinStateComponent pins = new PinStateComponent(services.context());
+        PinStateComponent pins = new PinStateComponent(services.context(), new ManualExecutors());
         Consumer<WriteBatch> write = batch -> {
             store.write(batch, Datastore.Durability.LATER);
             pins.written();

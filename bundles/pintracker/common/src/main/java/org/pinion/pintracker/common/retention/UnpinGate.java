@@ -25,7 +25,7 @@ import org.pinion.spi.part.Part;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedPins;
 import org.pinion.toolkit.internal.TrashProtocol;
 import org.pinion.toolkit.query.Queries;
 

@@ -28,7 +28,7 @@ import org.pinion.spi.config.internal.FollowerShare;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.pintracker.internal.UnpinRetention;
 import org.pinion.spi.state.internal.PinState;
-import org.pinion.spi.state.internal.RemovedPins;
+import org.pinion.toolkit.internal.RemovedPins;
 
 class UnpinGateTest {
     private final ManualExecutors executors = new ManualExecutors();

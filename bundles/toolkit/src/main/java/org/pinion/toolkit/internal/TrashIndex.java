@@ -11,7 +11,7 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.maintenance.trash;
+package org.pinion.toolkit.internal;
 
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
@@ -22,7 +22,7 @@ import org.pinion.spi.datastore.Datastore;
 import org.pinion.spi.datastore.Space;
 import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.flow.Cursor;
-import org.pinion.toolkit.internal.TrashProtocol;
+import org.pinion.spi.owner.OwnerMarks;
 
 /**
  * Encodes the rows that order the entries of the trash by the time of their unpin, the latest first. An entry can change during a scan,
@@ -41,24 +41,23 @@ final class TrashIndex {
 
     private TrashIndex() {}
 
+    /** Objects are found by their keys, so the name of their pin needs no row. */
     static void put(WriteBatch batch, TrashEntry entry) {
-        keys(entry).forEach(key -> batch.mark(UNPINS, key));
+        keys(entry)
+                .limit(OwnerMarks.isOwnedOnlyBy(entry.pin(), "object") ? 1 : 2)
+                .forEach(key -> batch.mark(UNPINS, key));
     }
 
     static void delete(WriteBatch batch, TrashEntry entry) {
         keys(entry).forEach(key -> batch.delete(UNPINS, key));
     }
 
-    /** The unpins that may match a filter, the latest first. */
-    static Cursor<TrashProtocol.Match> scan(Datastore store, TrashFilter filter) {
-        if (filter.sinceMillis() > filter.untilMillis()) {
+    /** The unpins between two times that may be of a pin with a name, or of any pin if that is empty; the latest first. */
+    static Cursor<TrashProtocol.Match> scan(Datastore store, String name, long sinceMillis, long untilMillis) {
+        if (sinceMillis > untilMillis) {
             return Cursor.empty();
         }
-        String name = filter.wholeName() ? filter.name() : "";
-        return UNPINS.scan(
-                        store,
-                        key(name, filter.untilMillis(), new byte[0]),
-                        key(name, filter.sinceMillis(), BEHIND_CIDS))
+        return UNPINS.scan(store, key(name, untilMillis, new byte[0]), key(name, sinceMillis, BEHIND_CIDS))
                 .map(row -> {
                     ByteBuffer in = ByteBuffer.wrap(row.key()).position(Integer.BYTES);
                     long millis = in.getLong() ^ Long.MAX_VALUE;

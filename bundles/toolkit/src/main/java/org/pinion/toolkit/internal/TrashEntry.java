@@ -11,9 +11,10 @@
  * See the License for the specific language governing permissions and
  * limitations under the License.
  */
-package org.pinion.maintenance.trash;
+package org.pinion.toolkit.internal;
 
 import org.pinion.ipld.multiformats.Cid;
+import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.Pin;
 import org.pinion.spi.PinType;
 import org.pinion.spi.owner.OwnerMarks;
@@ -28,34 +29,40 @@ import org.pinion.spi.owner.PinOwner;
  * @param uptimeMillis the {@link TrashStore#uptimeMillis} at that moment, by which the entry expires
  * @param bytes the size of one copy; negative if unknown
  */
-record TrashEntry(Pin pin, long unpinnedMillis, long uptimeMillis, long bytes) {
-    Cid cid() {
+public record TrashEntry(Pin pin, long unpinnedMillis, long uptimeMillis, long bytes) {
+    /** The CID of its pin. */
+    public Cid cid() {
         return pin.cid();
     }
 
     /** Whether a user can pin and unpin it. Shards and cluster DAGs are parts of their meta pin, and an owner can mark others. */
-    boolean isWhole() {
+    public boolean isWhole() {
         return pin.type() != PinType.SHARD
                 && pin.type() != PinType.CLUSTER_DAG
                 && !pin.options().metadata().containsKey(PinOwner.PART_KEY);
     }
 
     /** Whether a pin stands for its root block alone. */
-    static boolean isDirect(Pin pin) {
+    public static boolean isDirect(Pin pin) {
         return pin.type() == PinType.DATA && pin.maxDepth() == 0;
     }
 
     /** Whether one pin of a CID has all the content of another. */
-    static boolean covers(Pin one, Pin other) {
+    public static boolean covers(Pin one, Pin other) {
         return !isDirect(one) || isDirect(other);
     }
 
     /** Whether a later pin of the CID can take the place of this one. A user's cannot take the operator's, because the user may erase it. */
-    boolean yieldsTo(Pin later) {
+    private boolean yieldsTo(Pin later) {
         return covers(later, pin)
                 && (!covers(pin, later)
                         || OwnerMarks.of(later).operators() != null
                         || OwnerMarks.of(pin).operators() == null);
+    }
+
+    /** Whether a live pin ends this entry. A peer's copy stays in the trash beside a pin on other peers, which may have a shorter retention or no trash. */
+    boolean endsWith(Pin live, PeerId self) {
+        return yieldsTo(live) && (!live.isRemote(self) || pin.isRemote(self));
     }
 
     /** The one entry that keeps all that this and a later one keep, for as long as either does. */
