@@ -236,16 +236,9 @@ final class ReadCheck implements ReadRights {
 
     private boolean inAnyKind(Cid root, BiFunction<KindLedger, Cid, Cursor<Claim>> search) {
         List<KindLedger> kinds = ledger.kinds();
-        return inBothVersions(root).stream()
+        return Stream.concat(Stream.of(root), root.inOtherVersion().stream())
                 .anyMatch(cid -> kinds.stream()
                         .anyMatch(kind -> kind.isReadable()
                                 && !search.apply(kind, cid).take(1).isEmpty()));
-    }
-
-    private static List<Cid> inBothVersions(Cid cid) {
-        Multihash hash = cid.multihash();
-        return cid.codec() == Cid.DAG_PB && hash.code() == Multihash.SHA2_256 && hash.digestSize() == 32
-                ? List.of(cid, cid.version() == 0 ? cid.toV1() : Cid.v0(hash))
-                : List.of(cid);
     }
 }

@@ -67,13 +67,9 @@ final class PinnedContent {
 
     private static @Nullable Pin inEitherVersion(Function<Cid, Optional<Pin>> pins, Cid cid) {
         Pin pin = pins.apply(cid).orElse(null);
-        Multihash hash = cid.multihash();
-        boolean hasTwoVersions =
-                cid.codec() == Cid.DAG_PB && hash.code() == Multihash.SHA2_256 && hash.digestSize() == 32;
-        if ((pin == null || !isRecursive(pin)) && hasTwoVersions) {
-            return pins.apply(cid.version() == 0 ? cid.toV1() : Cid.v0(hash)).orElse(pin);
-        }
-        return pin;
+        return pin != null && isRecursive(pin)
+                ? pin
+                : cid.inOtherVersion().flatMap(pins).orElse(pin);
     }
 
     /**

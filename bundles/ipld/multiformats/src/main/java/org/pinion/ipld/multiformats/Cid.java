@@ -15,6 +15,7 @@ package org.pinion.ipld.multiformats;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Content identifier, version 0 or 1. Ordered by the unsigned order of {@link #bytes()}. Two versions of one multihash
@@ -167,6 +168,13 @@ public final class Cid implements Comparable<Cid> {
     /** The same content as version 1; this object if it is one already. */
     public Cid toV1() {
         return version == 1 ? this : v1(codec, multihash);
+    }
+
+    /** The same content in the other version; empty if it has no form in version 0. */
+    public Optional<Cid> inOtherVersion() {
+        return codec == DAG_PB && multihash.code() == Multihash.SHA2_256 && multihash.digestSize() == 32
+                ? Optional.of(version == 0 ? toV1() : v0(multihash))
+                : Optional.empty();
     }
 
     /** Base32 of the bytes, upper case, no padding, no prefix: the spelling of datastore keys. */

@@ -318,16 +318,14 @@ public final class BlockIndex {
     }
 
     static List<Cid> impliedRoots(Cid block) {
-        Multihash hash = block.multihash();
         List<Cid> roots = new ArrayList<>();
         if (block.codec() == Cid.RAW) {
             roots.add(block);
         }
         if (BlockLists.isImplied(block)) {
-            roots.add(Cid.v1(Cid.DAG_PB, hash));
-            if (hash.code() == Multihash.SHA2_256 && hash.digestSize() == 32) {
-                roots.add(Cid.v0(hash));
-            }
+            Cid node = Cid.v1(Cid.DAG_PB, block.multihash());
+            roots.add(node);
+            node.inOtherVersion().ifPresent(roots::add);
         }
         return roots;
     }
