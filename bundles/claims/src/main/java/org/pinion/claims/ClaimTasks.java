@@ -20,7 +20,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pinion.common.Backoff;
 import org.pinion.common.BoundedMap;
@@ -182,7 +184,12 @@ final class ClaimTasks {
         if (due != null) {
             add(batch, KEY + key, due.isBefore(clock.instant()) ? clock.instant() : due, 0);
         }
-        List<Cid> cids = pinsOf(group);
+        // An end can only weaken or remove a pin. One that arrives later is in the log of the pins.
+        Set<Cid> wanted =
+                group.claims().stream().filter(Claim::isLive).map(Claim::cid).collect(Collectors.toSet());
+        List<Cid> cids = pinsOf(group).stream()
+                .filter(cid -> wanted.contains(cid) || state.get().contains(cid))
+                .toList();
         cids.forEach(cid -> checkPin(batch, cid, 0, failures));
         return cids;
     }

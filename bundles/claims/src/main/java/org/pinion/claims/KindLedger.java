@@ -190,7 +190,8 @@ final class KindLedger implements OwnerSource {
      */
     Instant oldestKept(Instant now) {
         RecordQuorum records = quorum.now();
-        boolean goesWithContent = needsContent() && records != null && records.commitsPins();
+        boolean isOnlyForUndo = table != null && kind.undo().isPresent();
+        boolean goesWithContent = isOnlyForUndo && records != null && records.commitsPins();
         return now.minus(horizon().reach(goesWithContent ? SHORTEST_RETENTION : Claims.MIN_RETENTION));
     }
 

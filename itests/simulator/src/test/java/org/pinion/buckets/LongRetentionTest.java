@@ -118,7 +118,7 @@ class LongRetentionTest {
     }
 
     @Test
-    void underRaftTheEndOfAnObjectGoesWithItsContentAndNoRestoreReachesBeyondIt() {
+    void underRaftAnEndGoesWithItsContentAndNoRestoreReachesBeyondIt() {
         start(SimulatedCluster.Mode.RAFT, 1);
         loseOneOfEachKind();
         cluster.skip(Duration.ofHours(23));
@@ -133,7 +133,7 @@ class LongRetentionTest {
                         .get(ClusterRecords.class)
                         .scan(ClaimTable.ENDS, "request/")
                         .take(1))
-                .isNotEmpty();
+                .isEmpty();
         assertThat(buckets.localRows(0, "claims/object/")).containsExactly("claims/object/place");
         operator().lines("SetPolicy", "key=" + RETENTION, "value=100h");
         cluster.settle();

@@ -29,7 +29,7 @@ import org.pinion.toolkit.table.Commit;
  * @see ClaimKind
  */
 public interface Claims {
-    /** The end of a claim is kept for the retention of the trash, and for this long at least. Under Raft, objects have no such minimum. */
+    /** The end of a claim is kept for the retention of the trash, and for this long at least. Under Raft, the rows of a kind with {@link UndoRules} have no such minimum. */
     Duration MIN_RETENTION = Duration.ofDays(30);
 
     /**

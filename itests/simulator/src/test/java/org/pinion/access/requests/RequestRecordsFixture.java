@@ -112,7 +112,13 @@ abstract class RequestRecordsFixture {
                 RecordQuorum.class,
                 stub(
                         RecordQuorum.class,
-                        Map.of("catchUp", none -> completedFuture(null), "checksConditions", none -> false)));
+                        Map.of(
+                                "catchUp",
+                                none -> completedFuture(null),
+                                "checksConditions",
+                                none -> false,
+                                "commitsPins",
+                                none -> false)));
         registry.put(ClaimKind.class, kind);
         var unused = new ClaimsComponent(registry.context(), executors);
         services.parts()

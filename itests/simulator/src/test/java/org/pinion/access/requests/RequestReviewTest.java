@@ -43,10 +43,12 @@ class RequestReviewTest extends RequestRecordsFixture {
     }
 
     @Test
-    void theFirstRunReviewsEverythingAndLaterOnesOnlyTheChanges() {
+    void theFirstRunReviewsAllButEndsWithoutAPinAndLaterOnesOnlyTheChanges() {
         Request first = put("alice", 1);
         put("alice", 2);
-        records.end(List.of(put("alice", 3)), ClaimEnd.Reason.UNKNOWN);
+        Request ended = put("alice", 3);
+        pin(ended, null);
+        records.end(List.of(ended, put("alice", 6)), ClaimEnd.Reason.UNKNOWN);
         startLedger();
         assertThat(reviewed).containsOnly(cid(1), cid(2), cid(3));
 
