@@ -80,13 +80,20 @@ final class BucketPolicy {
             throw malformed("a statement needs an Action and a Resource");
         }
         for (Object action : actions) {
+            boolean applies = false;
             for (Object resource : resources) {
-                add(String.valueOf(action), String.valueOf(resource), statement.get("Condition"));
+                applies |= add(String.valueOf(action), String.valueOf(resource), statement.get("Condition"));
+            }
+            // The policy replaces the earlier one, so it would close everything without saying so.
+            if (!applies) {
+                throw malformed("the action " + action + " applies to no resource of its statement; " + READ + " needs "
+                        + ARN + bucket + "/*, and " + LIST + " needs " + ARN + bucket);
             }
         }
     }
 
-    private void add(String action, String resource, @Nullable Object condition) {
+    /** Returns false if the action is not one for that sort of resource. */
+    private boolean add(String action, String resource, @Nullable Object condition) {
         boolean isBucket = resource.equals(ARN + bucket);
         if (!isBucket && !resource.startsWith(ARN + bucket + "/")) {
             throw malformed("the resource " + resource + " is not in the bucket " + bucket);
@@ -96,15 +103,18 @@ final class BucketPolicy {
             if (isBucket) {
                 listable.addAll(prefixes);
             }
+            return isBucket;
         } else if (condition != null) {
             throw unsupported("a condition for " + action);
         } else if (action.equalsIgnoreCase(READ)) {
             if (!isBucket) {
                 readable.add(prefixOf(resource.substring((ARN + bucket + "/").length())));
             }
+            return !isBucket;
         } else if (!action.equalsIgnoreCase(LOCATION) && !action.equalsIgnoreCase("s3:GetObjectVersion")) {
             throw unsupported("the action " + action);
         }
+        return true;
     }
 
     private static List<String> prefixesOf(@Nullable Object condition) {

@@ -63,6 +63,8 @@ class PoliciesTest {
             's3:GetObject' | ['s3:GetObject','s3:PutObject']
             img/* | img/*.jpg
             img/* | img/a.jpg
+            b/img/* | b
+            s3:GetObject | s3:ListBucket
             img/* | im?/*
             img/* | ${aws:username}/*
             :::b/ | :::other/
