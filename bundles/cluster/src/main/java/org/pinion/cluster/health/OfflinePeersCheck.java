@@ -25,18 +25,21 @@ import org.pinion.spi.config.internal.ClusterConfig;
 import org.pinion.spi.consensus.internal.Quorum;
 import org.pinion.spi.part.Part;
 import org.pinion.spi.placement.ReplicaController;
+import org.pinion.spi.state.internal.PinGroups;
 
-/** Finds the peers that health reports as away: offline members, and other peers whose pings have stopped since the start. Any thread. */
+/** Finds the peers that health reports as away: offline members, and other peers whose pings have stopped since the start. Any thread; may block on the disk. */
 final class OfflinePeersCheck {
     private final Part<MemberList> members;
     private final Part<ClusterConfig> config;
     private final Part<Quorum> quorum;
+    private final Part<PinGroups> groups;
     private final Part<ReplicaController> controller;
 
     OfflinePeersCheck(LocalPeer peer) {
         members = peer.part(MemberList.class);
         config = peer.part(ClusterConfig.class);
         quorum = peer.part(Quorum.class);
+        groups = peer.part(PinGroups.class);
         controller = peer.part(ReplicaController.class);
     }
 
@@ -54,15 +57,25 @@ final class OfflinePeersCheck {
         if (list != null) {
             ClusterMembership now = list.snapshot();
             Stream.concat(now.current().stream(), now.remembered().stream().filter(list::wasHeard))
-                    .filter(peer -> !hasLeft(peer))
-                    .forEach(peer -> list.offlineSince(peer).ifPresent(when -> since.put(peer, when)));
+                    .forEach(peer -> list.offlineSince(peer)
+                            .filter(when -> !hasLeft(peer))
+                            .ifPresent(when -> since.put(peer, when)));
         }
         return since;
     }
 
-    /** A peer that is draining or retired is expected to stop, unless a quorum still counts on it. */
+    /** A peer that is draining or retired is expected to stop, unless a quorum or a pin still counts on it. */
     private boolean hasLeft(PeerId peer) {
         ReplicaController present = controller.now();
-        return quorum.now() == null && present != null && present.isLeaving(peer);
+        return quorum.now() == null && present != null && present.isLeaving(peer) && !mayHoldPins(peer);
+    }
+
+    private boolean mayHoldPins(PeerId peer) {
+        PinGroups index = groups.now();
+        return index == null
+                || !index.groups(null)
+                        .filter(group -> group.key().holders().contains(peer))
+                        .take(1)
+                        .isEmpty();
     }
 }

@@ -16,6 +16,7 @@ package org.pinion.cluster.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pinion.cluster.common.Fakes.SELF;
 import static org.pinion.cluster.common.Fakes.peer;
+import static org.pinion.itests.testkit.fakes.Stubs.stub;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -42,9 +43,12 @@ import org.pinion.spi.Alert;
 import org.pinion.spi.IpfsId;
 import org.pinion.spi.Metric;
 import org.pinion.spi.datastore.Datastore;
+import org.pinion.spi.flow.Cursor;
 import org.pinion.spi.health.ClusterProblem;
 import org.pinion.spi.health.Problem;
 import org.pinion.spi.health.internal.ClusterHealth;
+import org.pinion.spi.placement.ReplicaController;
+import org.pinion.spi.state.internal.PinGroups;
 
 class ClusterHealthTest {
     private final Fakes fakes = new Fakes();
@@ -151,6 +155,25 @@ class ClusterHealthTest {
         assertThat(health.problems())
                 .extracting(problem -> problem.code() + " " + problem.peername())
                 .containsExactly("peer-away name");
+    }
+
+    @Test
+    void aRetiredPeerIsAwayWhilePinsAreAllocatedToIt() {
+        List<PinGroups.Group> groups =
+                new ArrayList<>(List.of(new PinGroups.Group(new PinGroups.Key(List.of(peer(2)), 1, 1, 0), 1, 0)));
+        fakes.services.put(PinGroups.class, stub(PinGroups.class, Map.of("groups", any -> Cursor.of(groups))));
+        fakes.services.put(ReplicaController.class, stub(ReplicaController.class, Map.of("isLeaving", any -> true)));
+        MemberList members = startMemberList();
+        ping(peer(2), Duration.ofSeconds(1));
+        fakes.executors.advance(Duration.ofSeconds(10));
+        members.alert(new Alert(
+                fakes.monitor.latest("ping", peer(2)).orElseThrow(),
+                fakes.executors.clock().instant()));
+        OfflinePeersCheck check = new OfflinePeersCheck(fakes.peer);
+        assertThat(check.current()).containsOnlyKeys(peer(2));
+
+        groups.clear();
+        assertThat(check.current()).isEmpty();
     }
 
     private MemberList startMemberList() {

@@ -26,7 +26,7 @@ import {peerNames, short} from './text.js';
  * @property {string} error why it is unreachable; empty if it answered
  * @property {boolean} isSelf
  * @property {boolean} isLeader whether it is the Raft leader
- * @property {boolean} hasLeft whether it was drained or retired and then stopped, which is no fault
+ * @property {boolean} hasLeft whether it was drained or retired, holds no pin and has stopped, which is no fault
  * @property {import('./peer-states.js').PeerState} [repair] missing if the repair bundle is not running
  * @property {string} [version]
  * @property {string[]} [addresses]
@@ -82,7 +82,8 @@ export async function members(signal) {
   return [...ids].map((id) => {
     const peer = listed.find((one) => one.id === id);
     const repair = states.find((state) => state.peer === id);
-    const hasLeft = (!peer || (Boolean(peer.error) && !known.leader && !repair?.online)) && Boolean(repair) && repair.state !== 'active';
+    const isStopped = !peer || (Boolean(peer.error) && !known.leader && !repair?.online);
+    const hasLeft = isStopped && Boolean(repair) && repair.state !== 'active' && (repair.safe_to_remove || repair.pins_left === 0);
     return {...peer ?? {id, error: SILENT}, repair, hasLeft, isSelf: id === self.id, isLeader: id === known.leader};
   }).sort((a, b) => b.isSelf - a.isSelf || nameOf(a.id).localeCompare(nameOf(b.id)));
 }
