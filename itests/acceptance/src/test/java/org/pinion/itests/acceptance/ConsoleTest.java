@@ -346,6 +346,14 @@ class ConsoleTest {
                 .sendKeys(Keys.chord(Keys.CONTROL, "a"), "7s", Keys.ENTER);
         browser.awaitText(".toasts", "applied at once");
         assertThat(open.get("/ui/api/settings").body()).contains("\"metric_ttl\": \"7s\"");
+
+        browser.find("input[aria-label='informer.disk.metric_ttl']").sendKeys(Keys.chord(Keys.CONTROL, "a"), "soon");
+        browser.control("Save to service.json").click();
+        browser.awaitText(".toasts", "Nothing was saved");
+        browser.find("input[aria-label='informer.disk.metric_ttl']").sendKeys(Keys.chord(Keys.CONTROL, "a"), "8s");
+        browser.control("Save to service.json").click();
+        browser.awaitText(".toasts", "Saved to");
+        assertThat(open.folder().resolve("service.json")).content().contains("\"metric_ttl\": \"8s\"");
     }
 
     @Test

@@ -35,6 +35,8 @@ const HIDDEN = '***';
 const LISTEN_KEY = /^api\.\w+\.(http_)?listen_multiaddress$/;
 /** The console cannot work without these. */
 const OWN_APIS = new Set(['api.restapi', 'api.webui']);
+/** @type {WeakMap<Element, () => Promise<boolean>>} applies what was typed into the form of a setting, and says whether the peer has taken it */
+const edits = new WeakMap();
 
 /**
  * Reports what a change did.
@@ -118,16 +120,18 @@ function setting(section, [key, json], about, change) {
     }
   });
   const facts = about && [about.allowed, about.default && `default ${about.default}`, about.applies].filter(Boolean).join(' · ');
-  return h('form', {class: 'setting', 'data-key': key, 'data-words': `${key} ${about?.description ?? ''}`.toLowerCase(), onsubmit: async (event) => {
+  const applyEdit = async () => field.value === value || change(key, field.value).then(() => true, (error) => {
+    refusal.textContent = error.message.replace(/^\S+service\.json: /gm, '');
+    return false;
+  });
+  const form = h('form', {class: 'setting', 'data-key': key, 'data-words': `${key} ${about?.description ?? ''}`.toLowerCase(), onsubmit: (event) => {
     event.preventDefault();
-    if (field.value !== value) {
-      await change(key, field.value).catch((error) => {
-        refusal.textContent = error.message.replace(/^\S+service\.json: /gm, '');
-      });
-    }
+    applyEdit();
   }},
   h('div', null, h('label', {for: field.id}, h('code', null, key.slice(section.length + 1))), about && h('p', {id: `help-${key}`}, about.description)),
   h('div', null, h('div', {class: 'entry'}, field, editable && apply), refusal, facts && h('small', null, facts)));
+  edits.set(form, applyEdit);
+  return form;
 }
 
 /**
@@ -195,10 +199,17 @@ export function settingsTab(signal, wanted) {
   const search = h('input', {type: 'search', value: wanted, placeholder: 'Find a setting', 'aria-label': 'Find a setting', oninput: () => filter()});
   const hint = h('p', {class: 'quiet scope', hidden: true}, 'Changes apply to this peer only, and last until it restarts unless you save them. ',
       isOffered('#/system/policy') && [h('a', {href: '#/system/policy'}, 'The cluster policy'), ' applies to all peers.']);
-  const save = button('Save to service.json', {icon: 'save', hidden: true, onclick: () => post('ui/api/settings/save', {json: {}}).then((response) => {
+  const save = button('Save to service.json', {icon: 'save', hidden: true, onclick: () => saveAll().catch((error) => say(error.message, 'bad'))});
+
+  const saveAll = async () => {
+    for (const form of sections.querySelectorAll('.setting')) {
+      if (!await edits.get(form)()) {
+        throw new Error(`Nothing was saved, because the value of ${form.dataset.key} was refused.`);
+      }
+    }
+    report(await post('ui/api/settings/save', {json: {}}));
     save.classList.remove('primary');
-    report(response);
-  }, (error) => say(error.message, 'bad'))});
+  };
 
   const filter = (only = [...sections.children]) => {
     const words = search.value.trim().toLowerCase();
