@@ -126,6 +126,23 @@ class ObjectCountsTest {
     }
 
     @Test
+    void noTrackerQueuesThePinOfARestore() {
+        buckets.upload(1, KEY, 1);
+        cluster.run(IDLE);
+        buckets.open(1).remove(List.of(KEY));
+        cluster.run(IDLE);
+        List<TrackerStatus> statuses = new ArrayList<>();
+        cluster.peers.forEach(peer -> ((AbstractTracker) peer.get(PinTracker.class))
+                .addListener((cid, status, error, attempts) -> statuses.add(status)));
+
+        BucketCluster.restore(cluster.peer(1).operator(), "pin=photos/" + KEY);
+        cluster.run(IDLE);
+
+        assertThat(statuses).containsExactly(TrackerStatus.PINNED, TrackerStatus.PINNED, TrackerStatus.PINNED);
+        assertThat(cluster.peers).allMatch(peer -> peer.node.receipts.list().isEmpty());
+    }
+
+    @Test
     void aHolderWhoseBlocksArriveAfterThePinDoesNotFetchThem() {
         SimulatedPeer slow = cluster.peer(2);
         NodeReceipts real = slow.node.receipts;

@@ -27,7 +27,7 @@ import org.pinion.spi.records.DerivedPin;
 public interface ReceiptPinning {
     /**
      * Turns the receipts of committed writes into pins of the node, and returns the CIDs of those pins. It leaves out a pin whose receipt it
-     * lacks, that it has already, or whose content is damaged or too large.
+     * lacks, that it has with another depth, or whose content is damaged or too large.
      *
      * @param pins new pins of distinct CIDs
      */

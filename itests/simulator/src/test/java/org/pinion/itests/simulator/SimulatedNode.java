@@ -155,7 +155,7 @@ public final class SimulatedNode
                     && receipts.list().containsKey(receipt)
                     && copies.contains(cid)
                     && !unavailable.contains(cid)
-                    && !pins.containsKey(cid)) {
+                    && pins.get(cid) != IpfsPinStatus.DIRECT) {
                 pins.put(cid, IpfsPinStatus.RECURSIVE);
                 receipts.settle(Map.of(receipt, NodeReceipts.State.COMMITTED));
                 receipts.release(List.of(receipt));

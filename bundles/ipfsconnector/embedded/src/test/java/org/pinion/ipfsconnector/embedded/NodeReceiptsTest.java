@@ -250,6 +250,18 @@ class NodeReceiptsTest extends ReceiptsContract {
     }
 
     @Test
+    void theReceiptOfContentThatTheNodeHasPinnedAlreadyIsReleased() {
+        store(1, Map.of(cid, blocks));
+        pinReceived(1, cid);
+        store(2, Map.of(cid, List.of()));
+
+        assertThat(pinReceived(2, cid)).containsExactly(cid);
+
+        assertThat(states()).isEmpty();
+        assertThat(survivesCollection(blocks)).isTrue();
+    }
+
+    @Test
     void aReceivedPinEndsTheHoldsOfTheStreamThatHasBroughtItsBlocks() {
         node.put(blocks);
         store(1, Map.of(cid, List.of()));

@@ -49,7 +49,7 @@ final class ReceivedPins {
     /**
      * The collaborators.
      *
-     * @param isUnknown whether a CID has neither a row nor an operation, so that no earlier unpin of it is under way
+     * @param isAtRest whether a CID has no operation and no failure, so that no earlier unpin of it is under way
      * @param record writes the rows of pins that the node has made
      * @param queue takes a pin on the ordinary way
      */
@@ -57,7 +57,7 @@ final class ReceivedPins {
             Lane lane,
             LongSupplier nanoTime,
             Part<IpfsConnector> ipfs,
-            Predicate<Cid> isUnknown,
+            Predicate<Cid> isAtRest,
             Consumer<List<Pin>> record,
             Consumer<Pin> queue) {}
 
@@ -98,7 +98,7 @@ final class ReceivedPins {
             if (pinned.contains(pin.cid())) {
                 continue;
             }
-            if (now - one.sinceNanos < MAX_WAIT.toNanos() && dependencies.isUnknown.test(pin.cid())) {
+            if (now - one.sinceNanos < MAX_WAIT.toNanos() && dependencies.isAtRest.test(pin.cid())) {
                 waiting.put(pin.cid(), one);
             } else {
                 dependencies.queue.accept(pin);
@@ -118,14 +118,14 @@ final class ReceivedPins {
     }
 
     private Set<Cid> pin(List<DerivedPin> changes) {
-        List<DerivedPin> unknown = changes.stream()
-                .filter(change -> dependencies.isUnknown.test(change.pin().cid()))
+        List<DerivedPin> atRest = changes.stream()
+                .filter(change -> dependencies.isAtRest.test(change.pin().cid()))
                 .toList();
-        Set<Cid> pinned = !unknown.isEmpty() && dependencies.ipfs.now() instanceof ReceiptPinning node
-                ? node.pinReceived(unknown)
+        Set<Cid> pinned = !atRest.isEmpty() && dependencies.ipfs.now() instanceof ReceiptPinning node
+                ? node.pinReceived(atRest)
                 : Set.of();
         if (!pinned.isEmpty()) {
-            dependencies.record.accept(unknown.stream()
+            dependencies.record.accept(atRest.stream()
                     .map(DerivedPin::pin)
                     .filter(pin -> pinned.contains(pin.cid()))
                     .toList());

@@ -222,7 +222,7 @@ final class TrackerEngine {
                 intake::missed,
                 this::dispatch));
         received = new ReceivedPins(new ReceivedPins.Dependencies(
-                lane, executors::nanoTime, ipfs, this::isUnknown, this::recordReceived, this::trackNow));
+                lane, executors::nanoTime, ipfs, this::isAtRest, this::recordReceived, this::trackNow));
         completed = new CompletedPins(
                 lane, awaited, operations::queuedPins, pinning::ended, this::pinsCompleted, this::dispatch);
     }
@@ -403,6 +403,12 @@ final class TrackerEngine {
     private void recordReceived(List<Pin> pins) {
         pins.forEach(pin -> awaited.remove(pin.cid()));
         runner.recordReceived(pins, state.get()::get);
+    }
+
+    /** A copy in the trash has a row too. */
+    private boolean isAtRest(Cid cid) {
+        TrackRow row = rows.get(cid);
+        return operations.get(cid) == null && (row == null || row.phase() == TrackRow.Phase.PINNED);
     }
 
     /** Whether a CID has neither a row nor an operation. */

@@ -109,23 +109,22 @@ final class PinBatch {
         if (pin.type() == PinType.SHARD || requests.containsKey(cid) || mayBeDamaged(cid)) {
             return false;
         }
-        Integer depth = pins.depth(cid);
-        boolean added = depth == null
+        boolean added = pins.depth(cid) == null
                 ? takeFromReceipt(request, guards, MAX_BLOCKS) || walk(request, guards)
-                : depth == pin.maxDepth() && !blocks.pendingPins().isPending(cid);
+                : exists(pin);
         if (added) {
             requests.put(cid, request);
         }
         return added;
     }
 
-    /** Adds a new pin whose content a receipt keeps. Returns false if it has to be queued, which also reports why it fails. */
+    /** Adds a pin whose content a receipt keeps. Returns false if it has to be queued, which also reports why it fails. */
     boolean addReceived(Request request, Receipt receipt, Guards guards) {
         Cid cid = receipt.root();
         try {
             if (!blocks.receipts().isIssued(receipt)
                     || mayBeDamaged(cid)
-                    || !takeFromReceipt(request, guards, MAX_RECEIVED_BLOCKS)) {
+                    || !(exists(request.pin) || takeFromReceipt(request, guards, MAX_RECEIVED_BLOCKS))) {
                 return false;
             }
         } catch (ClusterException refused) {
@@ -133,6 +132,11 @@ final class PinBatch {
         }
         requests.put(cid, request);
         return true;
+    }
+
+    private boolean exists(Pin pin) {
+        return Objects.equals(pins.depth(pin.cid()), pin.maxDepth())
+                && !blocks.pendingPins().isPending(pin.cid());
     }
 
     /** A receipt lists the blocks that were found complete when they were stored. */
