@@ -124,6 +124,11 @@ record ObjectVersion(
         return new ObjectVersion(space, order, id, bucket, parent, object, time);
     }
 
+    ObjectVersion restoredAt(Instant time) {
+        StoredObject again = new StoredObject(object.key(), object.content(), time, object.user(), object.upload());
+        return new ObjectVersion(space, order, id, bucket, parent, again, time);
+    }
+
     ObjectVersion withTags(Map<String, String> tags) {
         StoredObject tagged = new StoredObject(
                 object.key(), object.content().withTags(tags), object.modified(), object.user(), object.upload());

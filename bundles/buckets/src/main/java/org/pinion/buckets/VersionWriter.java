@@ -15,6 +15,7 @@ package org.pinion.buckets;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -132,9 +133,9 @@ final class VersionWriter {
         return now.isAfter(version.began().plus(USUAL_SKEW)) ? version.agingFrom(now) : version;
     }
 
-    /** An ended version as it is written again. Lifecycle rules count from now. */
+    /** An ended version as it is written again. It is modified now, so that mirrors and caches follow, and lifecycle rules count from now. */
     ObjectVersion restored(ObjectVersion former) {
-        return former.successor(newId(executors)).agingFrom(latestNow());
+        return former.successor(newId(executors)).restoredAt(latestNow().truncatedTo(ChronoUnit.MILLIS));
     }
 
     private Instant latestNow() {

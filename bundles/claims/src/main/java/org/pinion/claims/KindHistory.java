@@ -27,6 +27,7 @@ import org.pinion.common.BoundedMap;
 import org.pinion.common.Cursors;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerId;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimEnd;
 import org.pinion.toolkit.claim.ClaimKind;
@@ -91,6 +92,22 @@ record KindHistory(KindLedger ledger, UndoRules rules, EndIndex index, Erasures 
         }
         Cursor<EndIndex.Entry> deleted = entries(selection, false).filter(entry -> !entry.wasReplaced());
         return Cursors.present(index.claims(deleted).filter(this::isLastDeleted), this::undoDeletion);
+    }
+
+    Optional<Step> undo(Selection selection, OwnerId id) {
+        return index
+                .claims(entries(selection, false).filter(entry -> entry.id().equals(id.id())))
+                .filter(claim -> claim.id().equals(id))
+                .take(1)
+                .stream()
+                .findFirst()
+                .map(claim -> {
+                    boolean replaces =
+                            ledger.needsContent() && EndIndex.Entry.of(claim).wasReplaced();
+                    return new Step(
+                            erasures.covers(claim) ? Action.REFUSE_ERASED : replaces ? Action.REPLACE : Action.RESTORE,
+                            claim);
+                });
     }
 
     private boolean isLastDeleted(Claim claim) {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -26,6 +27,7 @@ import org.pinion.common.SortedMerge;
 import org.pinion.spi.ClusterException;
 import org.pinion.spi.ErrorCode;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerId;
 import org.pinion.spi.part.Parts;
 import org.pinion.spi.records.RecordCommit;
 import org.pinion.toolkit.claim.Claim;
@@ -102,6 +104,13 @@ final class LedgerHistory implements ClaimHistory {
     public Cursor<Step> undo(Selection selection) {
         return Cursors.flatMap(
                 Cursor.of(open(selection.kinds(), traits -> !traits.isPin())), kind -> kind.undo(selection));
+    }
+
+    @Override
+    public Optional<Step> undo(Selection selection, OwnerId id) {
+        return open(selection.kinds(), traits -> !traits.isPin()).stream()
+                .flatMap(kind -> kind.undo(selection, id).stream())
+                .findFirst();
     }
 
     @Override

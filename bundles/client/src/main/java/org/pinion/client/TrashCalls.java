@@ -46,6 +46,11 @@ public final class TrashCalls {
         restoring(QueryString.EMPTY.with("pin", pins), options).forEach(each);
     }
 
+    /** Restores the row of a {@link TrashListing} with an ID. Content that was overwritten replaces what its key has now. */
+    public void restoreRow(String id, RestoreOptions options, Consumer<? super TrashRestoreResult> each) {
+        restoring(QueryString.EMPTY.with("id", id), options).forEach(each);
+    }
+
     /** Restores the pins that match a query, which needs at least one condition. */
     public void restore(TrashQuery filter, RestoreOptions options, Consumer<? super TrashRestoreResult> each) {
         restoring(filter.query, options).forEach(each);

@@ -49,22 +49,17 @@ function whatHappened({kind, reason, user}) {
 }
 
 /**
- * Names a row for POST /trash/restore. Equal objects share their CID, so an object goes by its key, whereas pins can share their name.
+ * Names a row for POST /trash/restore. A key can have several rows, so an object goes by the ID of its row.
  * @param {Row} row
  * @returns {{query: Record<string, unknown>, warning?: string, done?: string}}
  */
-function restoring({cid, label, kind, user, reason, began_at: began, unpinned_at: ended}) {
-  const owner = kind && me.sees_all_pins ? (user ? {user} : {operator: true}) : {};
+function restoring({id, cid, label, kind, user, reason}) {
   if (kind !== 'object') {
+    const owner = kind && me.sees_all_pins ? (user ? {user} : {operator: true}) : {};
     return {query: {pin: cid, kind: kind || null, ...owner}};
   }
-  // As an argument, such a key would stand for its whole folder.
-  if (label.endsWith('/')) {
-    return {query: {pin: cid, name: label, since: ended, until: ended, kind, ...owner}};
-  }
-  const query = {pin: `s3://${label}`, kind, ...owner};
-  return reason !== 'replaced' ? {query} : {
-    query: {...query, 'as-of': began},
+  return reason !== 'replaced' ? {query: {id}} : {
+    query: {id},
     done: `${label} has its earlier content again`,
     warning: 'The key gets this content again. What it has now moves to the trash.',
   };

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -124,7 +123,7 @@ class BucketUndoTest {
         buckets.put(0, "shared", 2);
         buckets.buckets(0).create(BOB, "other");
         buckets.buckets(0).open(BOB, "other").put("copy", content(2), Precondition.NONE);
-        Map<String, StoredObject> before = stored();
+        Map<String, ObjectContent> before = objects();
         delete("twin a", "twin b", "empty", "shared");
 
         assertThat(buckets.trash(1))
@@ -133,7 +132,7 @@ class BucketUndoTest {
         assertThat(objects()).isEmpty();
         assertThat(restoreAs(ADA, "since=10m")).hasSize(4);
 
-        assertThat(stored()).isEqualTo(before);
+        assertThat(objects()).isEqualTo(before);
         assertThat(buckets.trash(1)).isEmpty();
     }
 
@@ -277,10 +276,56 @@ class BucketUndoTest {
         assertThat(objects()).containsOnlyKeys("old");
     }
 
-    private Map<String, StoredObject> stored() {
-        return objects().keySet().stream()
-                .collect(Collectors.toMap(
-                        key -> key, key -> buckets.open(2).find(key).orElseThrow()));
+    @Test
+    void aRestoredObjectIsNewerThanWhatItReplacesSoThatMirrorsFollow() {
+        start(SimulatedCluster.Mode.RAFT);
+        buckets.put(0, "version.txt", 1);
+        String then = "as-of=" + cluster.now();
+        cluster.run(Duration.ofSeconds(10));
+        buckets.put(0, "version.txt", 2);
+        Instant overwritten = buckets.open(2).find("version.txt").orElseThrow().modified();
+        cluster.run(Duration.ofSeconds(10));
+
+        restore("pin=photos", then);
+
+        assertThat(buckets.read(2, "version.txt")).isEqualTo(1);
+        assertThat(buckets.open(2).find("version.txt").orElseThrow().modified()).isAfter(overwritten);
+    }
+
+    /** The ID of the row of {@code trash ls} that has some content. */
+    private String idOf(int number) {
+        return ((List<?>) ((Map<?, ?>) operator().call("TrashList")).get("pins"))
+                .stream()
+                        .map(row -> (Map<?, ?>) row)
+                        .filter(row -> content(number).cid().toString().equals(row.get("cid")))
+                        .map(row -> "id=" + row.get("id"))
+                        .findFirst()
+                        .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @EnumSource(SimulatedCluster.Mode.class)
+    void theIdOfARowRestoresThatRowOnlyForThoseWhoSeeIt(SimulatedCluster.Mode mode) {
+        start(mode);
+        buckets.put(0, "k", 1);
+        cluster.run(Duration.ofHours(25));
+        buckets.put(0, "k", 2);
+        delete("k");
+        buckets.put(0, "k", 3);
+        delete("k");
+        String first = idOf(1);
+        String second = idOf(2);
+        String third = idOf(3);
+
+        assertThat(restoreAs(BOB, second)).singleElement().asString().doesNotContain("photos");
+        assertThat(restore("id=" + content(2).cid())).singleElement().asString().startsWith("BAD_REQUEST");
+        assertThat(objects()).isEmpty();
+
+        restoreAs(ADA, second);
+        assertThat(buckets.read(2, "k")).isEqualTo(2);
+        assertThat(restoreAs(ADA, third).get(0)).startsWith("cannot restore photos/k");
+        restoreAs(ADA, first);
+        assertThat(buckets.read(2, "k")).isEqualTo(1);
     }
 
     @Test

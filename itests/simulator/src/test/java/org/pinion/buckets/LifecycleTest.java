@@ -135,7 +135,7 @@ class LifecycleTest {
                 .contains("restored photos/a", "a lifecycle rule expires it at 2026-01-05T00:00:00Z");
         buckets.open(0).setTags("a", Map.of());
         goToDay(3);
-        assertThat(buckets.open(2).find("a")).contains(before);
+        assertThat(buckets.open(2).find("a").map(StoredObject::content)).contains(before.content());
         goToDay(4);
         assertThat(keys()).isEmpty();
     }

@@ -16,11 +16,13 @@ package org.pinion.toolkit.internal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pinion.ipld.multiformats.Cid;
 import org.pinion.spi.flow.Cursor;
+import org.pinion.spi.owner.OwnerId;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimKind;
 import org.pinion.toolkit.claim.ClaimSelector;
@@ -43,6 +45,9 @@ public interface ClaimHistory {
 
     /** What undoes deletions: each label without a current claim gets what it had last. */
     Cursor<Step> undo(Selection selection);
+
+    /** What brings one ended claim back; empty if it is not selected. One that was overwritten replaces what its label has now. */
+    Optional<Step> undo(Selection selection, OwnerId id);
 
     /** One claim, live or ended, of each kind and user that has one with a selected label. It ignores the rest of the selection. */
     List<Claim> samples(Selection selection);

@@ -64,7 +64,13 @@ public record TrashListing(List<TrashedPin> pins, boolean more, List<TrashPeer> 
 
             @DocumentField(value = "When the claim began; a restore as of this time brings it back", optional = true)
             @Nullable
-            Instant beganAt) {}
+            Instant beganAt,
+
+            @DocumentField(
+                    value = "Names the claim for a restore of this row alone; missing for a pin",
+                    optional = true)
+            @Nullable
+            String id) {}
 
     /** A member, and whether it has a trash. If {@code error} is not empty, its trash is unknown. */
     public record TrashPeer(PeerId peer, String peername, String error, boolean supported, long retentionSeconds) {}

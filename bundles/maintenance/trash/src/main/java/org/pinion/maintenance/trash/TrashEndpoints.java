@@ -159,6 +159,10 @@ final class TrashEndpoints implements EndpointProvider, RetainedContent {
                                         "partial",
                                         ApiSchema.BOOLEAN,
                                         "With as-of, make the other changes even if something cannot return"),
+                                Parameter.query(
+                                        "id",
+                                        ApiSchema.STRING,
+                                        "Restore the one row that has this id in the JSON of trash ls"),
                                 Parameter.query("force", ApiSchema.BOOLEAN, "Restore a pin even if no copy is left"),
                                 Parameter.query("dry-run", ApiSchema.BOOLEAN, "Only show what would be restored"))
                         .parameters(OWNER)
@@ -287,7 +291,8 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                 claim.map(Claim::end)
                         .map(end -> end.reason().name().toLowerCase(Locale.ROOT))
                         .orElse(null),
-                claim.map(Claim::began).orElse(null));
+                claim.map(Claim::began).orElse(null),
+                claim.map(RowId::of).map(RowId::toString).orElse(null));
     }
 
     private static TrashListing.TrashPeer document(ClusterTrash cluster, PeerId peer) {
@@ -309,7 +314,13 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
                     ErrorCode.BAD_REQUEST,
                     "--as-of needs a bucket, a prefix or a name, and goes without --since, --until and --name");
         }
-        if (arguments.isEmpty() && !filtered) {
+        String row = call.text("id");
+        if (!row.isEmpty() && (filtered || !arguments.isEmpty())) {
+            throw new ClusterException(
+                    ErrorCode.BAD_REQUEST,
+                    "--id names one row, and goes without other names, --since, --until and --name");
+        }
+        if (arguments.isEmpty() && !filtered && row.isEmpty()) {
             throw new ClusterException(
                     ErrorCode.BAD_REQUEST,
                     "either name the pins to restore by CID or name, or select them with --since, --until or --name");
@@ -318,6 +329,9 @@ records an unpin when it learns of it, so an old unpin can look recent: check --
         TrashSelection selection = selection(scope, call);
         TrashRestore restore = newRestore(scope, call);
         try {
+            if (!row.isEmpty()) {
+                return restore.undo(RowId.parse(row));
+            }
             if (goesBack) {
                 Instant time = pastTime(scope, call);
                 return restore.asOf(

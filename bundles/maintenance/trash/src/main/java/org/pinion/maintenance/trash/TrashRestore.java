@@ -102,6 +102,18 @@ final class TrashRestore implements Cursor<TrashRestoreResult> {
         return this;
     }
 
+    /** Brings back one row of the trash. */
+    TrashRestore undo(RowId row) {
+        ClaimHistory.Step step = scope.ledger()
+                .undo(scope.claims().withCid(row.cid()), row.owner())
+                .filter(found -> scope.sees(found.claim()))
+                .orElseThrow(() -> new ClusterException(
+                        ErrorCode.NOT_FOUND,
+                        "the trash has no row " + row + scope.doubts() + "; \"trash ls\" lists what it has"));
+        lines = inPages(Cursor.of(List.of(step)), page -> counted(claims.take(request, page, false)));
+        return this;
+    }
+
     /** A version that a newer one has displaced was not deleted. It returns if its pin is selected, its CID is given, or its user asks by time. */
     private boolean isWanted(ClaimHistory.Selection selection, Claim claim) {
         return !TrashSelection.wasReplaced(claim)
