@@ -24,6 +24,7 @@ import org.pinion.ipld.multiformats.Cid;
 import org.pinion.ipld.multiformats.PeerId;
 import org.pinion.spi.PinOptions;
 import org.pinion.spi.owner.OwnerId;
+import org.pinion.spi.owner.OwnerMarks;
 import org.pinion.spi.owner.PinOwner;
 import org.pinion.toolkit.claim.Claim;
 import org.pinion.toolkit.claim.ClaimRow;
@@ -36,7 +37,7 @@ import org.pinion.toolkit.table.RowFields;
  * @spec bundles/buckets/README.md "Records"
  */
 final class ObjectRows {
-    static final String KIND = "object";
+    static final String KIND = OwnerMarks.OBJECT;
 
     /** The space of the claims whose pins come first, until their versions are committed. */
     static final String PENDING = "w/";

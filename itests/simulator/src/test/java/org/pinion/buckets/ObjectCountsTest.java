@@ -114,6 +114,15 @@ class ObjectCountsTest {
     }
 
     @Test
+    void anEqualObjectOfTheSameBucketWritesNoPin() {
+        buckets.upload(1, "first", 1);
+        cluster.run(IDLE);
+
+        assertThat(rowsOf(() -> buckets.upload(2, KEY, 1)))
+                .allSatisfy(rows -> assertThat(rows).noneMatch(row -> row.startsWith("PINS")));
+    }
+
+    @Test
     void noTrackerQueuesThePinOfAPut() {
         List<TrackerStatus> statuses = new ArrayList<>();
         cluster.peers.forEach(peer -> ((AbstractTracker) peer.get(PinTracker.class))

@@ -77,7 +77,7 @@ final class DerivedPins implements FirstPins, PinsetListener, DerivedPinListener
         this.reconciler = reconciler;
     }
 
-    private boolean isSupported() {
+    boolean isSupported() {
         RecordQuorum records = quorum.now();
         return records != null && records.commitsPins() && gateway.acceptsWrites();
     }

@@ -106,10 +106,14 @@ final class OwnerService implements PinOwners, OwnerLookup, OperatorPins {
     CompletionStage<Boolean> pinCommitted(PinOwner owner, Pin content, List<PeerId> proven) {
         expiry.expectOwners();
         Cid cid = content.cid();
+        if (derived.isSupported() && servesAlready(pins.read(cid), owner, proven)) {
+            return CompletableFuture.completedFuture(true);
+        }
         var writer = new OwnMinimum.Writer(owner.terms(), proven, true);
         return pins.change(cid, read -> {
             pins.sources().require(owner.id().kind(), cid);
             Pin stored = read.stored();
+
             if (stored != null) {
                 return read.isEmpty()
                         ? CompletableFuture.completedFuture(false)
@@ -125,6 +129,21 @@ final class OwnerService implements PinOwners, OwnerLookup, OperatorPins {
                 return false;
             });
         });
+    }
+
+    /**
+     * Whether a pin lists an equal owner in the place of a new one, and is on that one's minimum of proven holders.
+     * Writers of equal content would otherwise take turns at an entry each. Under CRDT the write is needed to survive a concurrent removal.
+     */
+    private boolean servesAlready(Ownership read, PinOwner owner, List<PeerId> proven) {
+        Pin stored = read.stored();
+        return stored != null
+                && read.owners().stream()
+                        .anyMatch(listed -> listed.id().kind().equals(owner.id().kind())
+                                && listed.terms().equals(owner.terms()))
+                && proven.stream().filter(peer -> !stored.isRemote(peer)).count()
+                        >= owner.terms().replicationMin()
+                && reconciler.isSettled(read);
     }
 
     /** Other owners may be recorded already, whose writes are still on their way. */

@@ -50,6 +50,9 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
     /** The kind of users' requests, whose IDs are 16 hexadecimal digits. */
     public static final String REQUEST = "request";
 
+    /** The kind of the objects of buckets. */
+    public static final String OBJECT = "object";
+
     /** The kind of share links. A link only keeps content alive, so it never names a pin that has another owner, nor stands in an unpin's way. */
     public static final String LINK = "link";
 
@@ -64,7 +67,6 @@ public record OwnerMarks(List<OwnerId> listed, @Nullable Pin operators, boolean 
     private static final String QUEUE = REQUESTS + ".queue";
     private static final String RESTORED = REQUESTS + ".restored";
     private static final String EXPORTED = OWNERS + ".exported";
-    private static final String OBJECT = "object";
     private static final Pattern MILLIS = Pattern.compile("\\d{1,15}");
     private static final Pattern REQUEST_ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern OWNER_ID = Pattern.compile("([^ :]++):([^ ]*+)");

@@ -44,7 +44,7 @@ final class TrashIndex {
     /** Objects are found by their keys, so the name of their pin needs no row. */
     static void put(WriteBatch batch, TrashEntry entry) {
         keys(entry)
-                .limit(OwnerMarks.isOwnedOnlyBy(entry.pin(), "object") ? 1 : 2)
+                .limit(OwnerMarks.isOwnedOnlyBy(entry.pin(), OwnerMarks.OBJECT) ? 1 : 2)
                 .forEach(key -> batch.mark(UNPINS, key));
     }
 
