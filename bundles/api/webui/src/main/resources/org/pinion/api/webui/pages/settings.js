@@ -106,10 +106,12 @@ function setting(section, [key, json], about, change) {
   const value = typeof json === 'string' ? json : json === null ? '' : JSON.stringify(json);
   const editable = Boolean(change) && value !== HIDDEN;
   const field = control(key, value, about, editable);
+  // An input drops line breaks, which must not count as an edit.
+  const shown = field.value;
   const refusal = h('p', {class: 'error', role: 'alert'});
   const apply = button('Apply', {kind: 'small primary', type: 'submit', hidden: true});
   const edited = () => {
-    apply.hidden = field.value === value;
+    apply.hidden = field.value === shown;
     refusal.textContent = '';
   };
   field.addEventListener('input', edited);
@@ -120,7 +122,7 @@ function setting(section, [key, json], about, change) {
     }
   });
   const facts = about && [about.allowed, about.default && `default ${about.default}`, about.applies].filter(Boolean).join(' · ');
-  const applyEdit = async () => field.value === value || change(key, field.value).then(() => true, (error) => {
+  const applyEdit = async () => field.value === shown || change(key, field.value).then(() => true, (error) => {
     refusal.textContent = error.message.replace(/^\S+service\.json: /gm, '');
     return false;
   });
