@@ -45,7 +45,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>{@link #store}: the holders fsync the blocks, and their receipts prove the copies.
- *   <li>{@link #commit}: with enough receipts the owner is committed at a majority, and the client gets its response. Under Raft that commit has the pin of new content, and any other pin is written before the response, which ends the write. Without the receipts the pin comes first, and the commit waits until it is stored.
+ *   <li>{@link #commit}: with enough receipts the owner is committed at a majority, and the client gets its response. Under Raft that commit
+ *       has the pin of new content, and any other pin is written before the response, which ends the write. Without the receipts the pin comes
+ *       first, and the commit waits until it is stored.
  *   <li>{@link #finish}, in the background: under CRDT the pin is written, and the holders may release their receipts.
  * </ol>
  *

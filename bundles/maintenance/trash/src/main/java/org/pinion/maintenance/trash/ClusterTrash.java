@@ -163,7 +163,7 @@ final class ClusterTrash {
         return new Page(pins, responses.stream().anyMatch(TrashProtocol.Matches::more) || times.size() > limit, null);
     }
 
-    /** The latest unpins of each peer.  A peer that cannot list them does not count as failed, because it may still empty its trash. */
+    /** The latest unpins of each peer. A peer that cannot list them does not count as failed, because it may still empty its trash. */
     List<Cid> latestCids() {
         TrashFilter all = new TrashFilter(Long.MIN_VALUE, Long.MAX_VALUE, "", false);
         return queries

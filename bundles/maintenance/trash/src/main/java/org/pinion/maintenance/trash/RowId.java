@@ -27,19 +27,15 @@ record RowId(Cid cid, OwnerId owner) {
 
     static RowId parse(String text) {
         String[] parts = text.split(":", 3);
-        try {
-            if (parts.length == 3) {
-                return new RowId(Cid.parse(parts[0]), new OwnerId(parts[1], parts[2]));
-            }
-        } catch (IllegalArgumentException malformed) {
-            throw refusal(text);
+        String refusal = "\"" + text + "\" is not the ID of a row; \"trash ls --enc json\" shows those";
+        if (parts.length < 3) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, refusal);
         }
-        throw refusal(text);
-    }
-
-    private static ClusterException refusal(String text) {
-        return new ClusterException(
-                ErrorCode.BAD_REQUEST, "\"" + text + "\" is not the ID of a row; \"trash ls --enc json\" shows those");
+        try {
+            return new RowId(Cid.parse(parts[0]), new OwnerId(parts[1], parts[2]));
+        } catch (IllegalArgumentException e) {
+            throw new ClusterException(ErrorCode.BAD_REQUEST, refusal, e);
+        }
     }
 
     @Override

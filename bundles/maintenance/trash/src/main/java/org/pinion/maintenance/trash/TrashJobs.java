@@ -101,9 +101,8 @@ final class TrashJobs implements ProblemSource, PinsetListener {
         List<Problem> problems = new ArrayList<>(releases.problems());
         problems.addAll(stuck.look(setting.failure()
                 .or(expiry::failure)
-                .map(cause ->
-                        "the trash cannot be switched on or off, or cannot release unpinned content, which keeps using space: "
-                                + cause + "; it is retried every " + INTERVAL.toSeconds() + " s")
+                .map(cause -> "the trash cannot apply its setting or release content, which keeps using space: " + cause
+                        + "; it is retried every " + INTERVAL.toSeconds() + " s")
                 .orElse(null)));
         return problems;
     }

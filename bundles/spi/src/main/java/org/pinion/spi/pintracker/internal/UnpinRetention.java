@@ -19,8 +19,7 @@ import org.pinion.ipld.multiformats.Cid;
  * Registered as a service by a bundle that keeps unpinned content, such as the trash. A tracker that implements
  * {@link UnpinnedCopies} asks it before it unpins a CID that left the pin set.
  *
- * <p>While the service is absent and {@link org.pinion.toolkit.internal.RemovedPins#recordsRemovals} is true, such a tracker postpones
- * those unpins.
+ * <p>While the trash is switched on and the service is absent, such a tracker postpones those unpins.
  */
 @FunctionalInterface
 public interface UnpinRetention {
