@@ -25,7 +25,7 @@ import org.pinion.ipld.multiformats.PeerId;
 /** Finds peers and content with the help of other peers. Any thread; completions run on a thread of the routing: must not block. */
 public interface Routing extends AutoCloseable {
     /**
-     * The addresses of a peer, without {@code /p2p}: those of the peerstore if it is connected, else what others know.
+     * The addresses of a peer, without {@code /p2p}: those of the peerstore if it is connected and has any, else what others know.
      * They are in the peerstore for a while as well. Calls for the same peer share one search.
      *
      * <p>Fails with a {@link NetworkException}: NO_ADDRESS (nobody who was asked knows the peer), LIMIT (too many

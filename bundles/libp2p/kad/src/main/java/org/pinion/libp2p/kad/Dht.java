@@ -166,7 +166,7 @@ final class Dht implements Search.World, Announcer.World {
                 key, searchBy(KadMessage.findNode(key), (peer, answer) -> {}).onClosePeer(onClosePeer));
     }
 
-    /** Looks for a peer; completes when it is connected, or with all that was told about where it is. */
+    /** Looks for a peer; completes when it is located, or with all that was told about where it is. */
     CompletableFuture<Set<Multiaddr>> find(PeerId wanted) {
         Search search = searchBy(KadMessage.findNode(wanted.bytes()), (peer, answer) -> {})
                 .lookingFor(wanted);
@@ -318,9 +318,15 @@ final class Dht implements Search.World, Announcer.World {
     }
 
     @Override
-    public boolean isConnected(PeerId peer) {
-        return host.connections().stream()
-                .anyMatch(connection -> connection.remotePeer().equals(peer));
+    public boolean isLocated(PeerId peer) {
+        return isLocated(host, peer);
+    }
+
+    /** A peer that has dialed this host is connected before its identify response tells where it listens. */
+    static boolean isLocated(Host host, PeerId peer) {
+        return !host.peerstore().addresses(peer).isEmpty()
+                && host.connections().stream()
+                        .anyMatch(connection -> connection.remotePeer().equals(peer));
     }
 
     @Override

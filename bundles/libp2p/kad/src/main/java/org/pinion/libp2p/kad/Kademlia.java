@@ -166,14 +166,14 @@ final class Kademlia implements Routing {
         List<CompletableFuture<Set<Multiaddr>>> searches =
                 dhts.stream().map(dht -> dht.find(peer)).toList();
         searches.forEach(search -> search.thenRun(() -> {
-            if (isConnected(peer)) {
+            if (Dht.isLocated(host, peer)) {
                 result.complete(host.peerstore().addresses(peer));
             }
         }));
         all(searches).thenAccept(told -> {
             Set<Multiaddr> addresses = new LinkedHashSet<>();
             told.forEach(addresses::addAll);
-            if (isConnected(peer)) {
+            if (Dht.isLocated(host, peer)) {
                 result.complete(host.peerstore().addresses(peer));
             } else if (!addresses.isEmpty()) {
                 result.complete(List.copyOf(addresses));
@@ -183,11 +183,6 @@ final class Kademlia implements Routing {
             }
         });
         return result;
-    }
-
-    private boolean isConnected(PeerId peer) {
-        return host.connections().stream()
-                .anyMatch(connection -> connection.remotePeer().equals(peer));
     }
 
     /** What all of them give, in their order; they never fail. */

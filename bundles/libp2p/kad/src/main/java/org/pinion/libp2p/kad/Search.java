@@ -41,7 +41,8 @@ final class Search {
         /** Connects to the peer that is looked for. */
         CompletionStage<Void> connect(PeerId peer, Collection<Multiaddr> addresses);
 
-        boolean isConnected(PeerId peer);
+        /** Whether a peer is connected, and its addresses are known. */
+        boolean isLocated(PeerId peer);
 
         /** Calls back when the time of the search is over. */
         Cancellable timer(Runnable task);
@@ -62,7 +63,7 @@ final class Search {
         this.world = world;
     }
 
-    /** Makes the search end as soon as a peer is connected. */
+    /** Makes the search end as soon as a peer is located. */
     Search lookingFor(PeerId peer) {
         wanted = peer;
         return this;
@@ -93,7 +94,7 @@ final class Search {
         if (result.isDone()) {
             return;
         }
-        if (wanted != null && world.isConnected(wanted)) {
+        if (wanted != null && world.isLocated(wanted)) {
             stop();
             return;
         }

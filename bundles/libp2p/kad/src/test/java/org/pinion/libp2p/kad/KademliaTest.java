@@ -207,6 +207,23 @@ class KademliaTest {
     }
 
     @Test
+    void connectedPeerWithoutKnownAddressesIsLookedUp() throws Exception {
+        Node middle = new Node();
+        Node seeker = new Node();
+        Host silent = host();
+        await(silent.connect(middle.id(), middle.host.addresses()));
+        middle.awaitIdentified(silent.id());
+        seeker.meet(middle);
+        refreshUntil(seeker, () -> seeker.routing.peers().contains(middle.id()));
+        await(silent.connect(seeker.id(), seeker.host.addresses()));
+        seeker.awaitIdentified(silent.id());
+        // This is the state between an inbound connection and its identify response.
+        seeker.host.peerstore().clearAddresses(silent.id());
+
+        assertThat(await(seeker.routing.findPeer(silent.id()))).containsAll(silent.addresses());
+    }
+
+    @Test
     void peerThatNobodyKnowsIsNotFound() throws Exception {
         Node alone = new Node();
         Node other = new Node();
