@@ -18,7 +18,7 @@ import org.pinion.spi.datastore.WriteBatch;
 import org.pinion.spi.state.PinStateWriter;
 
 /**
- * Implemented by a {@link PinState} that keeps a trash. A removal and its entry in the trash are one write, so no unpin is missed,
+ * Implemented by a pin state that keeps a trash. A removal and its entry in the trash are one write, so no unpin is missed,
  * whatever crashes or is stopped. Any thread; may block on the disk.
  */
 public interface RemovedPins {
