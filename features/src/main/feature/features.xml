@@ -217,6 +217,7 @@
   <feature name="pinion-state" description="The pin set with its indexes, export and import" version="${project.version}">
     <details>Also uses, if installed: pinion-access-keyring, pinion-maintenance-sizes, pinion-names-publisher</details>
     <feature>pinion-contracts</feature>
+    <feature>pinion-exec</feature>
     <feature>pinion-json</feature>
     <feature>pinion-toolkit</feature>
     <bundle start-level="70">mvn:org.pinion/org.pinion.state/${project.version}</bundle>
