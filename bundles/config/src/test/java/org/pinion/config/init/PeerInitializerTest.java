@@ -411,7 +411,7 @@ class PeerInitializerTest {
         assertThat(service())
                 .doesNotContain("/quic\"")
                 .containsPattern("/ip4/0.0.0.0/tcp/([0-9]+)\",\\s+\"/ip4/0.0.0.0/udp/\\1/quic-v1\"")
-                .doesNotContain("udp/9096", "udp/4001");
+                .doesNotContain("udp/9096/", "udp/4001/");
     }
 
     @Test
